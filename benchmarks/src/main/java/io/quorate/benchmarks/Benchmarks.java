@@ -7,9 +7,13 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /**
  * Measures Quorate and its peers, and writes the figures into the page.
@@ -17,20 +21,22 @@ import java.util.concurrent.TimeUnit;
  * <p>Arguments are names of rows and of subjects; without them all are measured and the page is written. {@code --rounds=N}, {@code --warm-up=PERCENT} and
  * {@code --seconds=N} change how long it takes.
  *
- * <p>In each round, each subject has the machine to itself for a while: a new process starts its members, warms them up, and measures all rows.
+ * <p>The speed of a shared machine changes from minute to minute. So the subjects of a section all start and warm up first, and then take short turns. While
+ * one runs a load, the others are idle.
  */
 public final class Benchmarks {
 
     private static final Path PAGE = Path.of("docs", "benchmarks.md");
     private static final Path CHART = Path.of("docs", "benchmarks.svg");
-    private static final Path OUTPUT = Path.of("target", "bench.txt");
-    private static final int PATIENCE_SECONDS = 150;
+
+    /** How often the warm-up passes through all loads, so that the compiler has seen each of them before it finishes. */
+    private static final int WARM_UP_PASSES = 4;
 
     private final Results results = new Results();
     private final List<String> names = new ArrayList<>();
-    private int rounds = 3;
+    private int rounds = 5;
     private double warmUp = 1;
-    private double seconds = 2.5;
+    private double seconds = 2;
 
     private Benchmarks(String... args) {
         for (String arg : args) {
@@ -62,13 +68,14 @@ public final class Benchmarks {
 
     private void run(String arguments) throws IOException, InterruptedException {
         long begin = System.nanoTime();
-        for (int round = 1; round <= rounds; round++) {
-            for (Section section : Section.ALL) {
-                for (Subject subject : section.subjects()) {
-                    measure(section, subject);
-                }
+        for (Section section : Section.ALL) {
+            if (section.warmUpSeconds() == 0) {
+                measureInFreshProcesses(section);
+            } else {
+                measureWarm(section);
             }
         }
+        Processes.deleteFiles();
         long minutes = TimeUnit.NANOSECONDS.toMinutes(System.nanoTime() - begin);
         List<String> summary = new ArrayList<>(List.of(
                 String.format(
@@ -102,20 +109,79 @@ public final class Benchmarks {
         }
     }
 
-    private void measure(Section section, Subject subject) throws IOException, InterruptedException {
-        List<Row> together = new ArrayList<>();
-        for (Row row : section.rows()) {
-            if (subject.has(row) && isWanted(subject, row)) {
-                if (row.isLoad() || row == Row.KILL) {
-                    together.add(row);
-                } else {
-                    measure(section, subject, List.of(row));
+    private void measureInFreshProcesses(Section section) throws IOException, InterruptedException {
+        for (int round = 1; round <= rounds; round++) {
+            for (Subject subject : section.subjects()) {
+                for (Row row : wanted(section, subject)) {
+                    Processes.deleteFiles();
+                    try (WorkerProcess worker = start(subject, List.of(row))) {
+                        measure(worker, row, round);
+                    }
                 }
             }
         }
-        if (!together.isEmpty()) {
-            measure(section, subject, together);
+    }
+
+    private void measureWarm(Section section) throws IOException, InterruptedException {
+        Processes.deleteFiles();
+        List<WorkerProcess> workers = new ArrayList<>();
+        try {
+            for (Subject subject : section.subjects()) {
+                for (List<Row> rows : byWorker(wanted(section, subject))) {
+                    WorkerProcess worker = start(subject, rows);
+                    workers.add(worker);
+                    warmUp(worker, section.warmUpSeconds() * warmUp);
+                }
+            }
+            for (int round = 1; round <= rounds; round++) {
+                for (Row row : section.rows()) {
+                    for (WorkerProcess worker : workers) {
+                        if (worker.rows.contains(row)) {
+                            measure(worker, row, round);
+                        }
+                    }
+                }
+            }
+        } finally {
+            workers.forEach(WorkerProcess::close);
         }
+    }
+
+    /** Divides the rows of a subject among its workers. */
+    private static Collection<List<Row>> byWorker(List<Row> rows) {
+        return rows.stream()
+                .collect(
+                        Collectors.groupingBy(row -> row.isGrowth() ? row.id() : "", TreeMap::new, Collectors.toList()))
+                .values();
+    }
+
+    private WorkerProcess start(Subject subject, List<Row> rows) throws IOException {
+        return new WorkerProcess(subject, rows, reason -> results.addFailure(subject, reason));
+    }
+
+    private static void warmUp(WorkerProcess worker, double seconds) {
+        System.out.printf(Locale.ROOT, "warming up %s for %.0f s%n", worker.subject.id(), seconds);
+        for (int pass = 0; pass < WARM_UP_PASSES; pass++) {
+            for (Row row : worker.rows) {
+                Optional<Figure> unused = worker.measure(row, seconds / WARM_UP_PASSES / worker.rows.size());
+            }
+        }
+    }
+
+    private void measure(WorkerProcess worker, Row row, int round) throws InterruptedException {
+        Processes.awaitIdle();
+        worker.measure(row, seconds).ifPresent(figure -> {
+            results.add(worker.subject, row, figure);
+            System.out.printf(
+                    "round %d, %s, %s: %s %s%n",
+                    round, row.id(), worker.subject.id(), Results.format(figure.value()), row.unit());
+        });
+    }
+
+    private List<Row> wanted(Section section, Subject subject) {
+        return section.rows().stream()
+                .filter(row -> subject.has(row) && isWanted(subject, row))
+                .toList();
     }
 
     /** Without a name of a row, all rows are wanted; without one of a subject, all subjects. */
@@ -123,32 +189,5 @@ public final class Benchmarks {
         boolean anyRow = Arrays.stream(Row.values()).noneMatch(each -> names.contains(each.id()));
         boolean anySubject = Arrays.stream(Subject.values()).noneMatch(each -> names.contains(each.id()));
         return (anyRow || names.contains(row.id())) && (anySubject || names.contains(subject.id()));
-    }
-
-    private void measure(Section section, Subject subject, List<Row> rows) throws IOException, InterruptedException {
-        // An earlier run may have been killed.
-        Processes.deleteFiles();
-        long begin = System.nanoTime();
-        List<Object> arguments = new ArrayList<>(List.of(subject, section.warmUpSeconds() * warmUp, seconds));
-        arguments.addAll(rows);
-        Process worker = Processes.java(Worker.class, arguments)
-                .redirectOutput(OUTPUT.toFile())
-                .start();
-        long limit = (long) (section.warmUpSeconds() * warmUp + rows.size() * seconds) + PATIENCE_SECONDS;
-        if (!worker.waitFor(limit, TimeUnit.SECONDS)) {
-            worker.descendants().forEach(ProcessHandle::destroyForcibly);
-            worker.destroyForcibly().waitFor();
-            results.addFailure(subject, "no end after " + limit + " s");
-        }
-        for (String line : Files.readAllLines(OUTPUT)) {
-            if (line.startsWith(Worker.FIGURE)) {
-                String[] words = line.split(" ", 3);
-                results.add(subject, Row.valueOf(words[1]), Figure.parse(words[2]));
-            } else if (line.startsWith(Worker.FAILED)) {
-                results.addFailure(subject, line.substring(Worker.FAILED.length()));
-            }
-        }
-        Processes.deleteFiles();
-        System.out.printf(Locale.ROOT, "%5.1f s  %s %s%n", (System.nanoTime() - begin) / 1e9, subject.id(), rows);
     }
 }

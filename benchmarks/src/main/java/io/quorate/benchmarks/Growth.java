@@ -3,15 +3,15 @@ package io.quorate.benchmarks;
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
-import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 
-/** Measures writes to random entries on three members in this process, from many sessions or to many entries. */
+/** Writes to random entries, from many sessions or to many entries. */
 final class Growth {
 
     private static final Bytes VALUE = Bytes.of(new byte[Client.VALUE_SIZE]);
@@ -19,32 +19,31 @@ final class Growth {
     private static final int PER_PARENT = 1_000;
     private static final int SEED = 7;
 
-    private Growth() {}
+    private final List<Session> sessions = new ArrayList<>();
+    private final int entries;
+    private final SplittableRandom random = new SplittableRandom(SEED);
 
-    static Figure measure(int sessionCount, int entries, int inFlight, double seconds) throws Exception {
-        try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.inMemory(3).start();
-                Backend backend = ensemble.backend()) {
-            List<Session> sessions = new ArrayList<>();
-            for (int i = 0; i < sessionCount; i++) {
-                sessions.add(backend.open(SessionOptions.builder("session-" + i).build())
-                        .join());
-            }
-            for (int first = 0; first < entries; first += PER_COMMIT) {
-                Commit.Builder commit = Commit.builder();
-                for (int i = 0; i < PER_COMMIT; i++) {
-                    commit.create(key(first + i), VALUE);
-                }
-                sessions.get(0).commit(commit.build()).join();
-            }
-            SplittableRandom random = new SplittableRandom(SEED);
-            return Load.inFlight(
-                    inFlight,
-                    seconds,
-                    () -> sessions.get(random.nextInt(sessionCount))
-                            .commit(Commit.builder()
-                                    .update(key(random.nextInt(entries)), VALUE)
-                                    .build()));
+    /** Opens the sessions and creates the entries. */
+    Growth(Backend backend, int sessionCount, int entries) {
+        this.entries = entries;
+        for (int i = 0; i < sessionCount; i++) {
+            sessions.add(
+                    backend.open(SessionOptions.builder("session-" + i).build()).join());
         }
+        for (int first = 0; first < entries; first += PER_COMMIT) {
+            Commit.Builder commit = Commit.builder();
+            for (int i = 0; i < PER_COMMIT; i++) {
+                commit.create(key(first + i), VALUE);
+            }
+            sessions.get(0).commit(commit.build()).join();
+        }
+    }
+
+    /** Replaces the value of a random entry through a random session. */
+    CompletableFuture<?> write() {
+        Commit commit =
+                Commit.builder().update(key(random.nextInt(entries)), VALUE).build();
+        return sessions.get(random.nextInt(sessions.size())).commit(commit);
     }
 
     private static Key key(int entry) {

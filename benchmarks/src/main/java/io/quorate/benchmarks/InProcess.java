@@ -3,13 +3,14 @@ package io.quorate.benchmarks;
 import io.quorate.Quorate;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.EnsembleOptions;
+import io.quorate.spi.Backend;
 import java.io.Closeable;
 import java.io.IOException;
 import org.apache.curator.test.TestingCluster;
 import org.apache.curator.test.TestingServer;
 
 /** A service in the process of its clients, as tests start it. */
-final class InProcess implements Service {
+class InProcess implements Service {
 
     private static final int SNAPSHOT_RECORDS = 1_000;
 
@@ -41,7 +42,12 @@ final class InProcess implements Service {
 
     private static Service quorate(EmbeddedEnsemble ensemble) {
         ensemble.start();
-        return new InProcess(ensemble::close, number -> QuorateClient.of(Quorate.open(ensemble.backend()), number));
+        return new InProcess(ensemble::close, number -> QuorateClient.of(Quorate.open(ensemble.backend()), number)) {
+            @Override
+            public Backend backend() {
+                return ensemble.backend();
+            }
+        };
     }
 
     static Service curatorTest(int members) throws Exception {

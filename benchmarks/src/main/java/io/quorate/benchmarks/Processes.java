@@ -14,11 +14,19 @@ import java.util.stream.Stream;
 /** The processes of a measurement: the one that measures, and its children with the members. */
 final class Processes {
 
+    /** The system property that gives a worker and its members a directory of their own. */
+    static final String DIRECTORY = "bench.directory";
+
     /** The directory of durable members, on the disk of the clone. */
-    static final Path DISK = Path.of("target", "bench").toAbsolutePath();
+    static final Path DISK =
+            Path.of("target", "bench", System.getProperty(DIRECTORY, "")).toAbsolutePath();
 
     /** The directory of members without a disk. */
-    static final Path MEMORY = Path.of("/dev/shm/quorate-bench");
+    static final Path MEMORY = Path.of("/dev/shm/quorate-bench", System.getProperty(DIRECTORY, ""));
+
+    private static final Duration LOOK = Duration.ofMillis(200);
+    private static final Duration IDLE_CPU_PER_LOOK = Duration.ofMillis(30);
+    private static final int MOST_LOOKS = 25;
 
     /** Work that ends with its connection. */
     @FunctionalInterface
@@ -43,9 +51,15 @@ final class Processes {
 
     /** Returns another JVM, not started, with the options and the class path of this one. */
     static ProcessBuilder java(Class<?> main, List<?> arguments) {
+        return java(List.of(), main, arguments);
+    }
+
+    /** Returns another JVM with more options, which its own children inherit. */
+    static ProcessBuilder java(List<String> options, Class<?> main, List<?> arguments) {
         List<String> command = new ArrayList<>();
         command.add(ProcessHandle.current().info().command().orElse("java"));
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+        command.addAll(options);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
         arguments.forEach(argument -> command.add(argument.toString()));
         return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
@@ -60,19 +74,30 @@ final class Processes {
         System.exit(0);
     }
 
-    /** Returns the CPU time of this process and its children. */
+    /** Returns the CPU time of this process and its descendants. */
     static long cpuNanos() {
         return Stream.concat(
                         Stream.of(ProcessHandle.current()),
-                        ProcessHandle.current().children())
+                        ProcessHandle.current().descendants())
                 .mapToLong(process ->
                         process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos())
                 .sum();
     }
 
-    /** Kills the children of this process and waits for their end. */
-    static void endChildren() {
-        ProcessHandle.current().children().toList().forEach(child -> {
+    /** Waits until the systems have finished their background work, such as snapshots, but for five seconds at most. */
+    static void awaitIdle() throws InterruptedException {
+        for (int look = 0; look < MOST_LOOKS; look++) {
+            long before = cpuNanos();
+            TimeUnit.NANOSECONDS.sleep(LOOK.toNanos());
+            if (cpuNanos() - before <= IDLE_CPU_PER_LOOK.toNanos()) {
+                return;
+            }
+        }
+    }
+
+    /** Kills the children of a process and waits for their end. */
+    static void endChildren(ProcessHandle parent) {
+        parent.children().toList().forEach(child -> {
             child.destroyForcibly();
             child.onExit().orTimeout(1, TimeUnit.MINUTES).join();
         });

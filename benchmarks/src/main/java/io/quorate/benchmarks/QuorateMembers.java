@@ -5,6 +5,7 @@ import io.quorate.Quorate;
 import io.quorate.embedded.EnsembleMember;
 import io.quorate.embedded.MemberOptions;
 import io.quorate.embedded.MemberSecurity;
+import io.quorate.spi.Backend;
 import io.quorate.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -70,6 +71,11 @@ final class QuorateMembers implements Service {
     @Override
     public Client client(int number) throws InterruptedException {
         return QuorateClient.of(Quorate.open(member.backend()), number);
+    }
+
+    @Override
+    public Backend backend() {
+        return member.backend();
     }
 
     @Override

@@ -19,8 +19,7 @@ final class Report {
             new Column("etcd", Subject.ETCD, Subject.ETCD),
             new Column("Ratis", Subject.RATIS, Subject.RATIS),
             new Column("**Quorate**, no disk", Subject.QUORATE_NO_DISK, Subject.QUORATE_IN_PROCESS),
-            new Column("Hazelcast CP, no disk", Subject.HAZELCAST, Subject.HAZELCAST_IN_PROCESS),
-            new Column("bare messages", Subject.BARE_MESSAGES, Subject.BARE_MESSAGES));
+            new Column("Hazelcast CP, no disk", Subject.HAZELCAST, Subject.HAZELCAST_IN_PROCESS));
 
     private final Results results;
 
@@ -66,7 +65,7 @@ final class Report {
                 String command = "`" + row.id() + "`";
                 for (Subject subject : section.subjects()) {
                     if (results.has(subject, row)) {
-                        cells.add(line(title, command, subject, row));
+                        cells.add(line(title, command, section, subject, row));
                         title = "";
                         command = "";
                     }
@@ -79,8 +78,8 @@ final class Report {
                                 "row",
                                 "`.ci/bench …`",
                                 "system",
-                                "figure",
-                                "range",
+                                "figure (range)",
+                                "ratio (range)",
                                 "median, ms",
                                 "99th percentile, ms",
                                 "CPU time, µs"),
@@ -92,15 +91,26 @@ final class Report {
         return lines;
     }
 
-    private List<String> line(String title, String command, Subject subject, Row row) {
+    private List<String> line(String title, String command, Section section, Subject subject, Row row) {
         return List.of(
                 title,
                 command,
                 subject.label(),
-                Results.format(results.median(subject, row, Figure::value)),
-                results.range(subject, row),
+                Results.spread(results.rounds(subject, row, Figure::value)),
+                Results.spread(ratios(section, subject, row)),
                 Results.format(results.median(subject, row, Figure::median)),
                 Results.format(results.median(subject, row, Figure::high)),
                 Results.format(results.median(subject, row, Figure::cpuMicros)));
+    }
+
+    /** Returns how many times better Quorate is than a peer in each round, or which part of its speed it keeps in a larger state. */
+    private double[] ratios(Section section, Subject subject, Row row) {
+        Subject first = section.subjects().get(0);
+        double[] figures = results.rounds(subject, row, Figure::value);
+        if (row.isGrowth() && row != Row.ENTRIES_1000) {
+            return Results.ratios(figures, results.rounds(subject, Row.ENTRIES_1000, Figure::value));
+        }
+        double[] ours = subject == first ? new double[0] : results.rounds(first, row, Figure::value);
+        return row.isRate() ? Results.ratios(ours, figures) : Results.ratios(figures, ours);
     }
 }

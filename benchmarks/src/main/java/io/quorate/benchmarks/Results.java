@@ -1,13 +1,15 @@
 package io.quorate.benchmarks;
 
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.DoubleSummaryStatistics;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.ToDoubleFunction;
-import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
 
 /** The figures of all rounds. */
 final class Results {
@@ -30,34 +32,47 @@ final class Results {
         return List.copyOf(failures);
     }
 
-    private DoubleStream all(Subject subject, Row row, ToDoubleFunction<Figure> part) {
+    /** Returns a part of a figure, round by round. */
+    double[] rounds(Subject subject, Row row, ToDoubleFunction<Figure> part) {
         return figures.getOrDefault(subject, Map.of()).getOrDefault(row, List.of()).stream()
                 .mapToDouble(part)
-                .sorted();
+                .toArray();
     }
 
     boolean has(Subject subject, Row row) {
-        return all(subject, row, Figure::value).findAny().isPresent();
+        return rounds(subject, row, Figure::value).length > 0;
     }
 
     /** Returns the median of all rounds; not a number if there is none. */
     double median(Subject subject, Row row, ToDoubleFunction<Figure> part) {
-        double[] sorted = all(subject, row, part).toArray();
+        return median(rounds(subject, row, part));
+    }
+
+    private static double median(double[] rounds) {
+        double[] sorted = Arrays.stream(rounds).sorted().toArray();
         return sorted.length == 0 ? Double.NaN : (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
     }
 
-    /** Returns the least and the greatest figure of the rounds. */
-    String range(Subject subject, Row row) {
-        double[] sorted = all(subject, row, Figure::value).toArray();
-        return format(sorted[0]) + " to " + format(sorted[sorted.length - 1]);
+    /** Divides each figure by that of the same round, in which the machine had about the same speed. */
+    static double[] ratios(double[] dividends, double[] divisors) {
+        return IntStream.range(0, Math.min(dividends.length, divisors.length))
+                .mapToDouble(round -> dividends[round] / divisors[round])
+                .toArray();
     }
 
-    /** Returns three significant digits or more; nothing if it is not a number. */
+    /** Returns the median of some rounds, with the least and the greatest figure; nothing if there is no round. */
+    static String spread(double[] rounds) {
+        DoubleSummaryStatistics all = Arrays.stream(rounds).summaryStatistics();
+        String median = format(median(rounds));
+        return rounds.length < 2 ? median : median + " (" + format(all.getMin()) + " to " + format(all.getMax()) + ")";
+    }
+
+    /** Returns two significant digits or more; nothing if it is not a number. */
     static String format(double figure) {
         if (Double.isNaN(figure)) {
             return "";
         }
-        String pattern = figure >= 100 ? "%,.0f" : figure >= 10 ? "%.1f" : figure >= 1 ? "%.2f" : "%.3f";
+        String pattern = figure >= 100 ? "%,.0f" : figure >= 10 ? "%.1f" : figure >= 0.1 ? "%.2f" : "%.3f";
         return String.format(Locale.ROOT, pattern, figure);
     }
 }

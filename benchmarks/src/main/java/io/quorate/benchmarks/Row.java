@@ -17,10 +17,9 @@ enum Row {
     BREAKER_1("call through a closed circuit breaker, 1 thread", "ns"),
     BREAKER_2("call through a closed circuit breaker, 2 threads", "ns"),
     HEAP("heap for each of 100,000 entries of 100 bytes", "bytes"),
-    SESSIONS_1("writes, 1,000 in flight, from 1 session", "writes/s"),
-    SESSIONS_1000("writes, 1,000 in flight, from 1,000 sessions", "writes/s"),
-    ENTRIES_1000("writes, 1,000 in flight, to 1,000 entries", "writes/s"),
-    ENTRIES_MILLION("writes, 1,000 in flight, to 998,000 entries", "writes/s"),
+    ENTRIES_1000("1 session, 1,000 entries", "writes/s"),
+    SESSIONS_1000("1,000 sessions, 1,000 entries", "writes/s"),
+    ENTRIES_MILLION("1 session, 998,000 entries", "writes/s"),
     FORCE("append 100 bytes and force them to the disk", "times/s"),
     ROUND_TRIP("100 bytes over TCP loopback and back", "times/s"),
     REPLACE_1000("replace a value in three hash tables of 1,000 entries", "times/s"),
@@ -56,8 +55,13 @@ enum Row {
         return this == STARTS_1 || this == STARTS_3;
     }
 
-    /** Returns whether the row is a load that needs a warm-up. Each of the others but {@link #KILL} needs a fresh process. */
-    boolean isLoad() {
-        return unit.endsWith("/s") && !unit.equals("times/s");
+    /** Returns whether the row has a state of its own size, and therefore members of its own. */
+    boolean isGrowth() {
+        return this == ENTRIES_1000 || this == SESSIONS_1000 || this == ENTRIES_MILLION;
+    }
+
+    /** Returns whether a larger figure is better. */
+    boolean isRate() {
+        return unit.endsWith("/s");
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.benchmarks;
 
+import io.quorate.spi.Backend;
 import java.io.IOException;
 
 /** A coordination service that runs. */
@@ -8,12 +9,17 @@ interface Service extends AutoCloseable {
     /** Opens a client with a session of its own. Client 0 creates what the others use. */
     Client client(int number) throws Exception;
 
+    /** Returns Quorate's backend, on which a row opens sessions itself. */
+    default Backend backend() {
+        throw new UnsupportedOperationException("it is no quorum of Quorate");
+    }
+
     /** Returns the process of the member that leads. */
     default Process leader() throws Exception {
         throw new UnsupportedOperationException("its members run in this process");
     }
 
-    /** Stops the members in this process. {@link Processes#endChildren} ends the others. */
+    /** Stops the members in this process. {@link WorkerProcess#close} ends the others. */
     @Override
     default void close() throws IOException {}
 }

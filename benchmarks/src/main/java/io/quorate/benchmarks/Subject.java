@@ -12,8 +12,9 @@ enum Subject {
     HAZELCAST("Hazelcast CP, no disk"),
     BARE_MESSAGES("bare messages"),
     QUORATE_ON_ZOOKEEPER("Quorate on ZooKeeper"),
-    FAR_ZOOKEEPER("ZooKeeper, Curator, 1 ms away"),
+    CURATOR("Curator"),
     QUORATE_ON_FAR_ZOOKEEPER("Quorate on ZooKeeper, 1 ms away"),
+    FAR_CURATOR("Curator, 1 ms away"),
     QUORATE_IN_PROCESS("Quorate in the test's process"),
     CURATOR_TEST("curator-test"),
     HAZELCAST_IN_PROCESS("Hazelcast in the test's process"),
@@ -39,7 +40,6 @@ enum Subject {
     boolean has(Row row) {
         return switch (this) {
             case RATIS -> !row.isLock();
-            case QUORATE_ON_ZOOKEEPER -> row.isLock();
             case BARE_MESSAGES -> row.unit().equals("cycles/s") || row == Row.WRITE;
             default -> true;
         };
@@ -50,9 +50,9 @@ enum Subject {
         return switch (this) {
             case QUORATE -> new QuorateMembers(Processes.DISK);
             case QUORATE_NO_DISK -> new QuorateMembers(Processes.MEMORY);
-            case ZOOKEEPER -> new ZooKeeperServers(true, false);
+            case ZOOKEEPER, CURATOR -> new ZooKeeperServers(true, false);
             case QUORATE_ON_ZOOKEEPER -> new ZooKeeperServers(false, false);
-            case FAR_ZOOKEEPER -> new ZooKeeperServers(true, true);
+            case FAR_CURATOR -> new ZooKeeperServers(true, true);
             case QUORATE_ON_FAR_ZOOKEEPER -> new ZooKeeperServers(false, true);
             case ETCD -> new EtcdServers();
             case RATIS -> new RatisPeers();

@@ -1,18 +1,20 @@
 package io.quorate.benchmarks;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Scanner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures some rows of one subject, in a process of its own.
+ * Measures one subject, in a process of its own. The members keep running between the measurements.
  *
- * <p>The arguments are the subject, the seconds of warm-up, the seconds of each load, and the rows. For each row it prints {@value #FIGURE}, the row and
- * the figure; after a failure, {@value #FAILED} and the reason.
+ * <p>The argument is the subject. Each line of the input names a row and the seconds of its load. The worker answers with {@value #FIGURE} and the figure.
+ * After a failure, it answers with {@value #FAILED} and the reason, and ends.
  */
 final class Worker {
 
@@ -24,10 +26,12 @@ final class Worker {
     private static final int IN_FLIGHT = 1_000;
     private static final int SMALL_WRITES = 60_000;
     private static final int COLLECTIONS = 3;
+    private static final int WRITING_SECONDS_BEFORE_KILL = 5;
 
     private final Subject subject;
     private final List<Client> clients = new ArrayList<>();
     private @Nullable Service service;
+    private @Nullable Growth growth;
 
     private Worker(Subject subject) {
         this.subject = subject;
@@ -35,29 +39,19 @@ final class Worker {
 
     /** Measures and prints. */
     public static void main(String[] args) {
-        int code = 1;
-        try {
-            List<Row> rows = Arrays.stream(args).skip(3).map(Row::valueOf).toList();
-            new Worker(Subject.valueOf(args[0]))
-                    .measure(rows, Double.parseDouble(args[1]), Double.parseDouble(args[2]));
-            code = 0;
+        Worker worker = new Worker(Subject.valueOf(args[0]));
+        try (Scanner commands = new Scanner(System.in, StandardCharsets.UTF_8)) {
+            while (commands.hasNext()) {
+                System.out.println(
+                        FIGURE + worker.measure(Row.valueOf(commands.next()), Double.parseDouble(commands.next())));
+            }
         } catch (Exception e) {
             e.printStackTrace();
             System.out.println(FAILED + e.getMessage());
         } finally {
-            Processes.endChildren();
-        }
-        // Some libraries leave threads behind.
-        System.exit(code);
-    }
-
-    private void measure(List<Row> rows, double warmUpSeconds, double seconds) throws Exception {
-        List<Row> loads = rows.stream().filter(Row::isLoad).toList();
-        for (Row row : loads) {
-            Figure unused = measure(row, warmUpSeconds / loads.size());
-        }
-        for (Row row : rows) {
-            System.out.println(FIGURE + row + " " + measure(row, seconds));
+            Processes.endChildren(ProcessHandle.current());
+            // Some libraries leave threads behind.
+            System.exit(0);
         }
     }
 
@@ -72,7 +66,7 @@ final class Worker {
             case WRITES -> Load.inFlight(IN_FLIGHT, seconds, client(0)::commitAsync);
             case KILL -> {
                 Client writer = client(0);
-                Figure unused = writes(writer, 1);
+                Figure unused = writes(writer, WRITING_SECONDS_BEFORE_KILL);
                 yield Load.gap(writer, service(3).leader());
             }
             case STARTS_1 -> starts(1);
@@ -80,10 +74,9 @@ final class Worker {
             case BREAKER_1 -> BreakerBenchmark.measure(subject, 1);
             case BREAKER_2 -> BreakerBenchmark.measure(subject, 2);
             case HEAP -> heap();
-            case SESSIONS_1 -> Growth.measure(1, 1_000, IN_FLIGHT, seconds);
-            case SESSIONS_1000 -> Growth.measure(1_000, 1_000, IN_FLIGHT, seconds);
-            case ENTRIES_1000 -> Growth.measure(1, 1_000, IN_FLIGHT, seconds);
-            case ENTRIES_MILLION -> Growth.measure(1, 998_000, IN_FLIGHT, seconds);
+            case ENTRIES_1000 -> growth(1, 1_000, seconds);
+            case SESSIONS_1000 -> growth(1_000, 1_000, seconds);
+            case ENTRIES_MILLION -> growth(1, 998_000, seconds);
             case FORCE -> Machine.force(seconds);
             case ROUND_TRIP -> Machine.roundTrip(seconds);
             case REPLACE_1000 -> Machine.replace(1_000, seconds);
@@ -123,6 +116,13 @@ final class Worker {
             client.commit();
             return true;
         });
+    }
+
+    private Figure growth(int sessions, int entries, double seconds) throws Exception {
+        if (growth == null) {
+            growth = new Growth(service(3).backend(), sessions, entries);
+        }
+        return Load.inFlight(IN_FLIGHT, seconds, growth::write);
     }
 
     private Figure starts(int members) throws Exception {

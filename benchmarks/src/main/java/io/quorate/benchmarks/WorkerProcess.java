@@ -1,0 +1,74 @@
+package io.quorate.benchmarks;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.Writer;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** Starts a {@link Worker}, and asks it for one figure at a time. */
+final class WorkerProcess implements AutoCloseable {
+
+    private static final int PATIENCE_SECONDS = 150;
+
+    final Subject subject;
+    final List<Row> rows;
+    private final Consumer<String> onFailure;
+    private final Process process;
+
+    /** Starts the process. {@code onFailure} gets the reason if it ends too early. */
+    WorkerProcess(Subject subject, List<Row> rows, Consumer<String> onFailure) throws IOException {
+        this.subject = subject;
+        this.rows = rows;
+        this.onFailure = onFailure;
+        // Three members in one process share its heap.
+        List<String> options = List.of(
+                "-D" + Processes.DIRECTORY + "=" + subject.id() + "-"
+                        + rows.get(0).id(),
+                subject == Subject.QUORATE_IN_PROCESS ? "-Xmx8g" : "-Xmx3g");
+        this.process = Processes.java(options, Worker.class, List.of(subject)).start();
+    }
+
+    /** Measures a row. Returns nothing after a failure, now or earlier. */
+    Optional<Figure> measure(Row row, double seconds) {
+        CompletableFuture<Boolean> answered = new CompletableFuture<>();
+        answered.orTimeout((long) seconds + PATIENCE_SECONDS, TimeUnit.SECONDS).exceptionally(overdue -> {
+            close();
+            return false;
+        });
+        try {
+            return process.isAlive() ? Optional.of(ask(row, seconds)) : Optional.empty();
+        } catch (IOException e) {
+            onFailure.accept(row.id() + ": " + (answered.isDone() ? "no answer in time" : e.getMessage()));
+            close();
+            return Optional.empty();
+        } finally {
+            answered.complete(true);
+        }
+    }
+
+    private Figure ask(Row row, double seconds) throws IOException {
+        Writer commands = process.outputWriter();
+        commands.write(row + " " + seconds + "\n");
+        commands.flush();
+        BufferedReader answers = process.inputReader();
+        for (String line = answers.readLine(); line != null; line = answers.readLine()) {
+            if (line.startsWith(Worker.FIGURE)) {
+                return Figure.parse(line.substring(Worker.FIGURE.length()));
+            } else if (line.startsWith(Worker.FAILED)) {
+                throw new IOException(line.substring(Worker.FAILED.length()));
+            }
+        }
+        throw new IOException("the process has ended");
+    }
+
+    /** Kills the worker and its members, and waits for their end. */
+    @Override
+    public void close() {
+        Processes.endChildren(process.toHandle());
+        process.destroyForcibly().onExit().join();
+    }
+}
