@@ -8,18 +8,21 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Three processes that exchange the messages of a replicated write and do nothing else, which shows the least that any system needs.
  *
  * <p>A client in a follower's process sends a request to the leader. The leader proposes it to both followers, and tells both that it is committed
- * once the first of them has acknowledged it. A process that reads several messages at once answers them with one write.
+ * once two members have it. A process that reads several messages at once answers them with one write. With a {@link BareLog}, a member has a
+ * proposal only when it has forced it.
  */
 final class BareMessages implements Service, Client {
 
@@ -32,10 +35,10 @@ final class BareMessages implements Service, Client {
     private static final int MOST_CLIENTS = 64;
     private static final int BUFFER_BYTES = VALUE_SIZE * 1_000;
 
-    /** Handles one message, and adds the answers to it. */
+    /** Handles the messages that have arrived together. */
     @FunctionalInterface
-    private interface Handler {
-        void handle(byte[] message, ByteArrayOutputStream answers);
+    interface Handler {
+        void handle(List<byte[]> messages) throws IOException;
     }
 
     private final Semaphore[] committed = new Semaphore[MOST_CLIENTS];
@@ -43,89 +46,125 @@ final class BareMessages implements Service, Client {
     private final OutputStream toLeader;
     private int clients;
 
-    BareMessages() throws IOException {
+    BareMessages(boolean logs) throws IOException {
         Arrays.setAll(committed, i -> new Semaphore(0));
         int port = FreePorts.find(1).get(0);
         for (String role : List.of("leader", "follower")) {
-            Process peer =
-                    Processes.java(BareMessages.class, List.of(role, port)).start();
+            Process peer = Processes.java(BareMessages.class, List.of(role, port, logs))
+                    .start();
             int unused = peer.getInputStream().read();
         }
-        toLeader = follow(port, client -> committed[client].release());
+        toLeader = follow(port, logs, client -> committed[client].release());
     }
 
-    /** Runs the leader or a follower without clients. The arguments are the role and the leader's port. */
+    /** Runs the leader or a follower without clients. The arguments are the role, the leader's port, and whether it has a log. */
     public static void main(String[] args) throws IOException {
         int port = Integer.parseInt(args[1]);
+        boolean logs = Boolean.parseBoolean(args[2]);
         if (args[0].equals("leader")) {
             ServerSocket listening = new ServerSocket(port, FOLLOWERS, InetAddress.getLoopbackAddress());
-            Processes.inBackground(() -> lead(listening));
+            Processes.inBackground(() -> new Leader(listening, logs).start());
         } else {
-            OutputStream unused = follow(port, client -> {});
+            OutputStream unused = follow(port, logs, client -> {});
         }
         Processes.awaitParent();
     }
 
-    private static void lead(ServerSocket listening) throws IOException {
-        Socket[] followers = new Socket[FOLLOWERS];
-        for (int i = 0; i < FOLLOWERS; i++) {
-            followers[i] = listening.accept();
-            followers[i].setTcpNoDelay(true);
+    private static final class Leader {
+        private final Socket[] followers = new Socket[FOLLOWERS];
+        private final @Nullable BareLog log;
+
+        /** The number of proposals that each member has. The leader is the last one, and has all of them unless it keeps a log. */
+        private final long[] copies = new long[FOLLOWERS + 1];
+
+        Leader(ServerSocket listening, boolean logs) throws IOException {
+            for (int i = 0; i < FOLLOWERS; i++) {
+                followers[i] = listening.accept();
+                followers[i].setTcpNoDelay(true);
+            }
+            log = logs ? new BareLog(durable -> handle(FOLLOWERS, durable)) : null;
+            copies[FOLLOWERS] = logs ? 0 : Long.MAX_VALUE;
         }
-        long[] acknowledged = new long[FOLLOWERS];
-        for (int i = 0; i < FOLLOWERS; i++) {
-            int follower = i;
-            Processes.inBackground(() -> answer(
-                    followers[follower].getInputStream(),
-                    acknowledged,
-                    (message, answers) -> {
-                        if (message[0] == REQUEST) {
-                            add(PROPOSAL, message, answers);
-                        } else if (++acknowledged[follower] > acknowledged[1 - follower]) {
-                            add(COMMIT, message, answers);
-                        }
-                    },
-                    followers));
+
+        void start() {
+            for (int i = 0; i < FOLLOWERS; i++) {
+                int member = i;
+                Processes.inBackground(() -> read(followers[member], messages -> handle(member, messages)));
+            }
+        }
+
+        private synchronized void handle(int member, List<byte[]> messages) throws IOException {
+            ByteArrayOutputStream answers = new ByteArrayOutputStream();
+            List<byte[]> proposals = new ArrayList<>();
+            for (byte[] message : messages) {
+                if (message[0] == REQUEST) {
+                    add(PROPOSAL, message, answers);
+                    proposals.add(message);
+                } else if (isSecondCopy(++copies[member])) {
+                    add(COMMIT, message, answers);
+                }
+            }
+            if (log != null && !proposals.isEmpty()) {
+                log.append(proposals);
+            }
+            if (answers.size() > 0) {
+                for (Socket follower : followers) {
+                    answers.writeTo(follower.getOutputStream());
+                }
+            }
+        }
+
+        private boolean isSecondCopy(long proposal) {
+            int members = 0;
+            for (long count : copies) {
+                members += count >= proposal ? 1 : 0;
+            }
+            return members == 2;
         }
     }
 
     /** Acknowledges what the leader proposes, and reports what is committed by its client's number. */
-    private static OutputStream follow(int port, IntConsumer committed) throws IOException {
+    private static OutputStream follow(int port, boolean logs, IntConsumer committed) throws IOException {
         Socket leader = new Socket(InetAddress.getLoopbackAddress(), port);
         leader.setTcpNoDelay(true);
-        Processes.inBackground(() -> answer(
-                leader.getInputStream(),
-                leader,
-                (message, answers) -> {
-                    if (message[0] == PROPOSAL) {
-                        add(ACKNOWLEDGEMENT, message, answers);
-                    } else {
-                        committed.accept(message[1]);
-                    }
-                },
-                leader));
+        BareLog log = logs ? new BareLog(durable -> acknowledge(durable, leader)) : null;
+        Processes.inBackground(() -> read(leader, messages -> {
+            List<byte[]> proposals = new ArrayList<>();
+            for (byte[] message : messages) {
+                if (message[0] == PROPOSAL) {
+                    proposals.add(message);
+                } else {
+                    committed.accept(message[1]);
+                }
+            }
+            if (!proposals.isEmpty() && log != null) {
+                log.append(proposals);
+            } else if (!proposals.isEmpty()) {
+                acknowledge(proposals, leader);
+            }
+        }));
         return leader.getOutputStream();
     }
 
-    /** Reads messages until the connection ends, and sends the answers to those that came together at once. */
-    private static void answer(InputStream in, Object lock, Handler handler, Socket... receivers) throws IOException {
-        byte[] buffer = new byte[BUFFER_BYTES];
+    private static void acknowledge(List<byte[]> proposals, Socket leader) throws IOException {
         ByteArrayOutputStream answers = new ByteArrayOutputStream();
+        proposals.forEach(proposal -> add(ACKNOWLEDGEMENT, proposal, answers));
+        answers.writeTo(leader.getOutputStream());
+    }
+
+    /** Reads messages until the connection ends. */
+    private static void read(Socket socket, Handler handler) throws IOException {
+        InputStream in = socket.getInputStream();
+        byte[] buffer = new byte[BUFFER_BYTES];
         int length = 0;
         for (int read = 0; read >= 0; read = in.read(buffer, length, BUFFER_BYTES - length)) {
             length += read;
             int whole = length - length % VALUE_SIZE;
-            synchronized (lock) {
-                for (int from = 0; from < whole; from += VALUE_SIZE) {
-                    handler.handle(Arrays.copyOfRange(buffer, from, from + VALUE_SIZE), answers);
-                }
-                if (answers.size() > 0) {
-                    for (Socket receiver : receivers) {
-                        answers.writeTo(receiver.getOutputStream());
-                    }
-                    answers.reset();
-                }
+            List<byte[]> messages = new ArrayList<>();
+            for (int from = 0; from < whole; from += VALUE_SIZE) {
+                messages.add(Arrays.copyOfRange(buffer, from, from + VALUE_SIZE));
             }
+            handler.handle(messages);
             System.arraycopy(buffer, whole, buffer, 0, length - whole);
             length -= whole;
         }

@@ -32,6 +32,8 @@ public final class Benchmarks {
     /** How often the warm-up passes through all loads, so that the compiler has seen each of them before it finishes. */
     private static final int WARM_UP_PASSES = 4;
 
+    private static final int FLOOR_WARM_UP_SECONDS = 20;
+
     private final Results results = new Results();
     private final List<String> names = new ArrayList<>();
     private int rounds = 5;
@@ -130,7 +132,7 @@ public final class Benchmarks {
                 for (List<Row> rows : byWorker(wanted(section, subject))) {
                     WorkerProcess worker = start(subject, rows);
                     workers.add(worker);
-                    warmUp(worker, section.warmUpSeconds() * warmUp);
+                    warmUp(worker, (subject.isFloor() ? FLOOR_WARM_UP_SECONDS : section.warmUpSeconds()) * warmUp);
                 }
             }
             for (int round = 1; round <= rounds; round++) {

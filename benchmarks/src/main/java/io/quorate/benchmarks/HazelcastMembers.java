@@ -9,6 +9,7 @@ import com.hazelcast.cp.CPSubsystem;
 import com.hazelcast.cp.IAtomicReference;
 import com.hazelcast.cp.internal.CPMemberInfo;
 import com.hazelcast.cp.internal.RaftService;
+import com.hazelcast.cp.internal.raft.impl.RaftNode;
 import com.hazelcast.instance.impl.HazelcastInstanceProxy;
 import io.quorate.testing.FreePorts;
 import java.io.IOException;
@@ -16,11 +17,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** Hazelcast members with the CP subsystem, in memory. This process, with the clients, has one of them, which follows if it can. */
+/** Hazelcast members with the CP subsystem, in memory. This process, with the clients, has one of them, which follows. */
 final class HazelcastMembers implements Service {
 
     /** With the default of 100, a member refuses further writes, and their callers send them again after a pause. */
@@ -31,6 +33,8 @@ final class HazelcastMembers implements Service {
 
     private static final int ELECTION_MILLIS = 2_000;
     private static final int ELECTION_MILLIS_IN_TESTS = 500;
+
+    private static final int SECONDS_PER_DAY = 86_400;
 
     private HazelcastMembers() {}
 
@@ -44,7 +48,7 @@ final class HazelcastMembers implements Service {
                     Processes.java(HazelcastMembers.class, rotated(ports, i)).start());
         }
         members.instances.add(start(ports, ELECTION_MILLIS));
-        Process unused = members.leader();
+        members.moveLeaderAway();
         return members;
     }
 
@@ -80,6 +84,9 @@ final class HazelcastMembers implements Service {
         config.setProperty("hazelcast.logging.type", "none");
         config.setProperty("hazelcast.phone.home.enabled", "false");
         config.setProperty("hazelcast.shutdownhook.enabled", "false");
+        // Otherwise Hazelcast may move the leadership into the clients' process after a minute, which saves them a
+        // round trip.
+        config.setProperty("hazelcast.raft.leadership.rebalance.period", Integer.toString(SECONDS_PER_DAY));
         config.setProperty("hazelcast.wait.seconds.before.join", "0");
         config.getNetworkConfig().setPort(ports.get(0)).setPortAutoIncrement(false);
         config.getNetworkConfig().getInterfaces().setEnabled(true).addInterface("127.0.0.1");
@@ -102,37 +109,56 @@ final class HazelcastMembers implements Service {
         return instances.get(0).getCPSubsystem();
     }
 
-    /** Makes another process lead if this one does. */
+    private void moveLeaderAway() throws Exception {
+        subsystem().getAtomicLong("any").set(1);
+        while (raftNode().getLeader() == null || leadsHere()) {
+            if (leadsHere()) {
+                CPMember other = group().members().stream()
+                        .filter(member ->
+                                othersByPort.containsKey(member.getAddress().getPort()))
+                        .findFirst()
+                        .orElseThrow();
+                var unused = raft().transferLeadership(group().id(), (CPMemberInfo) other)
+                        .get();
+            }
+            TimeUnit.MILLISECONDS.sleep(50);
+        }
+    }
+
+    @Override
+    public boolean leadsHere() throws Exception {
+        return !othersByPort.isEmpty()
+                && raftNode().getLocalMember().equals(raftNode().getLeader());
+    }
+
     @Override
     public Process leader() throws Exception {
-        subsystem().getAtomicLong("any").set(1);
-        CPGroup group = subsystem()
+        UUID leader = raftNode().getLeader().getUuid();
+        return group().members().stream()
+                .filter(member -> member.getUuid().equals(leader))
+                .map(member -> othersByPort.get(member.getAddress().getPort()))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private CPGroup group() throws Exception {
+        return subsystem()
                 .getCPSubsystemManagementService()
                 .getCPGroup(CPGroup.DEFAULT_GROUP_NAME)
                 .toCompletableFuture()
                 .get();
-        RaftService raft = ((HazelcastInstanceProxy) instances.get(0))
+    }
+
+    private RaftService raft() {
+        return ((HazelcastInstanceProxy) instances.get(0))
                 .getOriginal()
                 .node
                 .getNodeEngine()
                 .getService(RaftService.SERVICE_NAME);
-        while (true) {
-            var leader = raft.getRaftNode(group.id()).getLeader();
-            for (CPMember member : group.members()) {
-                Process process = othersByPort.get(member.getAddress().getPort());
-                if (leader != null && process != null) {
-                    if (leader.getUuid().equals(member.getUuid())) {
-                        return process;
-                    }
-                    if (leader.getUuid().equals(raft.getLocalCPMember().getUuid())) {
-                        var unused = raft.transferLeadership(group.id(), (CPMemberInfo) member)
-                                .get();
-                        break;
-                    }
-                }
-            }
-            TimeUnit.MILLISECONDS.sleep(50);
-        }
+    }
+
+    private RaftNode raftNode() throws Exception {
+        return raft().getRaftNode(group().id());
     }
 
     @Override

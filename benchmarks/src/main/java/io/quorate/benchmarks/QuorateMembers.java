@@ -79,6 +79,11 @@ final class QuorateMembers implements Service {
     }
 
     @Override
+    public boolean leadsHere() {
+        return member.leader() == SIZE;
+    }
+
+    @Override
     public Process leader() {
         return Objects.requireNonNull(
                 others.get(member.leader()), "the leader is in this process, or there is none: run the row again");

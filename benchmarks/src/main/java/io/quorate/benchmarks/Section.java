@@ -1,5 +1,6 @@
 package io.quorate.benchmarks;
 
+import static io.quorate.benchmarks.Subject.BARE_LOG;
 import static io.quorate.benchmarks.Subject.BARE_MESSAGES;
 import static io.quorate.benchmarks.Subject.CURATOR;
 import static io.quorate.benchmarks.Subject.CURATOR_TEST;
@@ -42,9 +43,10 @@ record Section(String title, String note, int warmUpSeconds, List<Subject> subje
             new Section(
                     "Three members over TCP, without a disk",
                     "Quorate writes its log to a RAM disk, and Hazelcast keeps everything in memory. *Bare messages* are the floor: three processes that"
-                            + " exchange the messages of one write for each cycle, and do nothing else. A hand-over needs at least one write, too.",
+                            + " exchange the messages of one write for each cycle, and do nothing else. *With a log*, each also has a thread that"
+                            + " forces the messages to the RAM disk. A hand-over needs at least one write, too.",
                     120,
-                    List.of(QUORATE_NO_DISK, HAZELCAST, BARE_MESSAGES),
+                    List.of(QUORATE_NO_DISK, HAZELCAST, BARE_MESSAGES, BARE_LOG),
                     EnumSet.range(Row.LOCK_1, Row.WRITES)),
             new Section(
                     "The leader dies",
@@ -57,13 +59,13 @@ record Section(String title, String note, int warmUpSeconds, List<Subject> subje
                     "Quorate's recipes and Curator's, each on three durable ZooKeeper servers with the same configuration.",
                     90,
                     List.of(QUORATE_ON_ZOOKEEPER, CURATOR),
-                    EnumSet.of(Row.LOCK_1, Row.LOCK_8, Row.HANDOVER_16)),
+                    EnumSet.of(Row.LOCK_1, Row.LOCK_8, Row.HANDOVER_2, Row.HANDOVER_16, Row.WRITES)),
             new Section(
                     "Locks on ZooKeeper, 1 ms away",
                     "The same, behind a proxy that delays each message by half a millisecond.",
                     60,
                     List.of(QUORATE_ON_FAR_ZOOKEEPER, FAR_CURATOR),
-                    EnumSet.of(Row.LOCK_1, Row.LOCK_8)),
+                    EnumSet.of(Row.LOCK_1, Row.LOCK_8, Row.WRITES)),
             new Section(
                     "A test suite's first ten starts",
                     "A fresh JVM starts the service, acquires and releases a lock, and stops the service, ten times. The figure is the sum. Beside it are the median of a"

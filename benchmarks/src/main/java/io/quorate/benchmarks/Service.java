@@ -14,6 +14,11 @@ interface Service extends AutoCloseable {
         throw new UnsupportedOperationException("it is no quorum of Quorate");
     }
 
+    /** Returns whether the clients' own member has become the leader of other processes. That would save them a round trip, and spoil the comparison. */
+    default boolean leadsHere() throws Exception {
+        return false;
+    }
+
     /** Returns the process of the member that leads. */
     default Process leader() throws Exception {
         throw new UnsupportedOperationException("its members run in this process");

@@ -11,6 +11,7 @@ enum Subject {
     QUORATE_NO_DISK("Quorate, no disk"),
     HAZELCAST("Hazelcast CP, no disk"),
     BARE_MESSAGES("bare messages"),
+    BARE_LOG("bare messages and a log"),
     QUORATE_ON_ZOOKEEPER("Quorate on ZooKeeper"),
     CURATOR("Curator"),
     QUORATE_ON_FAR_ZOOKEEPER("Quorate on ZooKeeper, 1 ms away"),
@@ -40,9 +41,14 @@ enum Subject {
     boolean has(Row row) {
         return switch (this) {
             case RATIS -> !row.isLock();
-            case BARE_MESSAGES -> row.unit().equals("cycles/s") || row == Row.WRITE;
+            case BARE_MESSAGES, BARE_LOG -> row.unit().equals("cycles/s") || row == Row.WRITE;
             default -> true;
         };
+    }
+
+    /** Returns whether it has so little code that a short warm-up is enough. */
+    boolean isFloor() {
+        return this == BARE_MESSAGES || this == BARE_LOG;
     }
 
     /** Starts the service. Only those in the process of a test can have a number of members other than three. */
@@ -57,7 +63,7 @@ enum Subject {
             case ETCD -> new EtcdServers();
             case RATIS -> new RatisPeers();
             case HAZELCAST -> HazelcastMembers.inProcesses();
-            case BARE_MESSAGES -> new BareMessages();
+            case BARE_MESSAGES, BARE_LOG -> new BareMessages(this == BARE_LOG);
             case QUORATE_IN_PROCESS -> InProcess.quorate(members);
             case CURATOR_TEST -> InProcess.curatorTest(members);
             case HAZELCAST_IN_PROCESS -> HazelcastMembers.inThisProcess(members);

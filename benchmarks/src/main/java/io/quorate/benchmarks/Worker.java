@@ -42,8 +42,13 @@ final class Worker {
         Worker worker = new Worker(Subject.valueOf(args[0]));
         try (Scanner commands = new Scanner(System.in, StandardCharsets.UTF_8)) {
             while (commands.hasNext()) {
-                System.out.println(
-                        FIGURE + worker.measure(Row.valueOf(commands.next()), Double.parseDouble(commands.next())));
+                Row row = Row.valueOf(commands.next());
+                Figure figure = worker.measure(row, Double.parseDouble(commands.next()));
+                if (row.isRate() && worker.service != null && worker.service.leadsHere()) {
+                    throw new IllegalStateException(
+                            "the leadership has moved into the clients' process: run the row again");
+                }
+                System.out.println(FIGURE + figure);
             }
         } catch (Exception e) {
             e.printStackTrace();

@@ -36,12 +36,15 @@ final class ZooKeeperServers implements Service {
         for (int id = 1; id <= SIZE; id++) {
             serversByPort.put(ports.get(id - 1), start(id, ports));
         }
-        List<String> addresses = new ArrayList<>();
+        // A client picks its server at random. One that picked the leader would save a round trip.
+        Process leader = leader();
+        List<String> followers = new ArrayList<>();
         for (int port : ports.subList(0, SIZE)) {
-            addresses.add(HOST + ":" + (far ? Delay.before(port) : port));
+            if (!leader.equals(serversByPort.get(port))) {
+                followers.add(HOST + ":" + (far ? Delay.before(port) : port));
+            }
         }
-        connectString = String.join(",", addresses);
-        Process unused = leader();
+        connectString = String.join(",", followers);
     }
 
     private static Process start(int id, List<Integer> ports) throws IOException {
