@@ -83,7 +83,8 @@ public final class LiveSession {
 
     /** Takes the places, each at the end of its queue, by one commit. */
     void join(List<? extends Waiter> places, String label, Bytes note) {
-        List<Key> queues = places.stream().map(place -> place.queue).toList();
+        List<Key> queues = new ArrayList<>(places.size());
+        places.forEach(place -> queues.add(place.queue));
         boolean listed = !isCrowded(queues);
         CompletableFuture<List<Ticket>> request = session.enqueueAll(queues, label, note, listed);
         List<CompletableFuture<Ticket>> parts = new ArrayList<>();

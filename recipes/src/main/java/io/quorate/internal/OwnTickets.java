@@ -126,7 +126,11 @@ final class OwnTickets {
 
     /** Marks the session's tickets among these as seen. */
     void seen(Collection<QueueEntry> entries) {
-        entries.stream().filter(tickets::containsKey).forEach(certain::add);
+        for (QueueEntry entry : entries) {
+            if (tickets.containsKey(entry)) {
+                certain.add(entry);
+            }
+        }
     }
 
     /** Marks all tickets as uncertain, because another one has left, except the confirmed ones. */

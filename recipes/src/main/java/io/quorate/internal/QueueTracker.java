@@ -258,7 +258,8 @@ final class QueueTracker {
         sharing.retainAll(line);
         departed.removeAll(line);
         QueueWatch all = whole;
-        outdated |= all != null && all.isMissingTickets();
+        // The new list makes up for earlier departures, so that the session need not read the queue for them.
+        outdated = all != null && all.isMissingTickets();
         allLeft(departed);
     }
 
@@ -302,12 +303,9 @@ final class QueueTracker {
      */
     void watchBlockers(List<QueueEntry> blockers, boolean looksAgain) {
         boolean many = blockers.size() > MAX_BLOCKER_WATCHES;
-        Set<QueueEntry> wanted = new HashSet<>();
+        List<QueueEntry> wanted = many || unreadable ? List.of() : blockers;
         if (!many || unreadable) {
             closeWhole();
-        }
-        if (!many && !unreadable) {
-            wanted.addAll(blockers);
         }
         for (TicketWatch sighting : List.copyOf(blockerWatches.values())) {
             if (!wanted.contains(sighting.entry)) {
@@ -337,7 +335,7 @@ final class QueueTracker {
         }
     }
 
-    private boolean isWatched(Set<QueueEntry> entries) {
+    private boolean isWatched(List<QueueEntry> entries) {
         return entries.stream().allMatch(entry -> blockerWatches.containsKey(entry) || ownWatches.containsKey(entry));
     }
 

@@ -55,7 +55,7 @@ public record Capabilities(
      * @throws TooLargeException if there are more than fit into one commit
      */
     public void check(List<Key> queues) {
-        if (queues.isEmpty() || new HashSet<>(queues).size() != queues.size()) {
+        if (queues.isEmpty() || (queues.size() > 1 && new HashSet<>(queues).size() != queues.size())) {
             throw new IllegalArgumentException(
                     printable("tickets are taken in different queues, at least one, not in " + queues));
         }

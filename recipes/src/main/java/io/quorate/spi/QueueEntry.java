@@ -23,4 +23,15 @@ public record QueueEntry(Key key, TicketName name) {
     public String label() {
         return name.label();
     }
+
+    /** Compares the keys, which contain the names. */
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof QueueEntry that && key.equals(that.key);
+    }
+
+    @Override
+    public int hashCode() {
+        return key.hashCode();
+    }
 }

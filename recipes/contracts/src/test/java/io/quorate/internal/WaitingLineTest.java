@@ -91,6 +91,38 @@ final class WaitingLineTest {
     }
 
     @Test
+    void earlierHandOverCostsTheNextTicketNoReading() {
+        waitsBehindAnother();
+        session.gone(QUEUE, 0);
+        CompletableFuture<Void> given = owned.get(0).closeAsync();
+        session.answerDequeues();
+
+        Recorder again = join(QUEUE);
+        session.ticket(1, QUEUE, 3, 2);
+        assertThat(session.listings).as("the ticket came with a list").isEmpty();
+        session.gone(QUEUE, 2);
+
+        assertThat(given).isCompleted();
+        assertThat(again.told).containsExactly("waits", "granted");
+    }
+
+    @Test
+    void listThatIsOlderThanADepartureBlocksNoTicket() {
+        waitsBehindAnother();
+        Recorder second = join(QUEUE);
+        session.gone(QUEUE, 0);
+        CompletableFuture<Void> given = owned.get(0).closeAsync();
+        session.answerDequeues();
+
+        session.ticket(1, QUEUE, 2, 0, 1);
+        session.absent(QUEUE, 1);
+        session.listed(0, QUEUE, 2);
+
+        assertThat(given).isCompleted();
+        assertThat(second.told).containsExactly("waits", "granted");
+    }
+
+    @Test
     void turnIsGrantedWithoutWaitingForTheWatchOnTheTicket() {
         Recorder own = join(QUEUE);
         session.ticket(0, QUEUE, 0);
@@ -484,22 +516,19 @@ final class WaitingLineTest {
     /** If an operator has removed all tickets, the newest one may have left before those for which it waited. */
     @Test
     void ticketThatArrivesDuringAReadingIsLookedAtOnceMore() {
-        Recorder first = waitsBehindAnother();
-        session.gone(QUEUE, 0);
-        assertThat(first.told).containsExactly("waits", "granted");
-        handOver(1);
-        Recorder second = join(QUEUE);
-        Recorder third = join(QUEUE);
-        session.ticket(1, QUEUE, 5, 3);
+        Recorder older = join(QUEUE);
+        Recorder newer = join(QUEUE);
+        session.ticket(0, QUEUE, 5, 3, 4);
+        session.gone(QUEUE, 4);
         assertThat(session.listings).as("the queue is being read").hasSize(1);
-        session.ticket(2, QUEUE, 6, 3, 5);
+        session.ticket(1, QUEUE, 6, 3, 5);
 
         session.listed(0, QUEUE);
 
-        assertThat(second.told).containsExactly("waits", "removed");
-        assertThat(third.told).containsExactly("waits");
+        assertThat(older.told).containsExactly("waits", "removed");
+        assertThat(newer.told).containsExactly("waits");
         session.absent(QUEUE, 6);
-        assertThat(third.told).containsExactly("waits", "removed");
+        assertThat(newer.told).containsExactly("waits", "removed");
     }
 
     @Test
