@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -286,7 +287,7 @@ final class SharedLane implements EventLane {
     }
 
     private void carryUntil(CompletableFuture<?> operation, Carrier carrier, Duration atMost) {
-        long limit = 0;
+        OptionalLong limit = OptionalLong.empty();
         boolean heard = false;
         // Run the operation's first tasks, so that the loop finds their requests in its first round.
         runUntil(operation);
@@ -303,7 +304,9 @@ final class SharedLane implements EventLane {
             }
             if (!heard) {
                 heard = true;
-                limit = ticker.nanos() + atMost.toNanos();
+                limit = atMost.toNanos() == Long.MAX_VALUE
+                        ? OptionalLong.empty()
+                        : OptionalLong.of(ticker.nanos() + atMost.toNanos());
                 operation.whenComplete((value, failure) -> LockSupport.unpark(carrier.thread));
             }
             if (!park(operation, carrier, limit)) {
@@ -313,7 +316,7 @@ final class SharedLane implements EventLane {
     }
 
     /** Parks until there may be something to do; returns false if the time is over or the thread is interrupted. */
-    private boolean park(CompletableFuture<?> operation, Carrier carrier, long limit) {
+    private boolean park(CompletableFuture<?> operation, Carrier carrier, OptionalLong limit) {
         lock.lock();
         try {
             if (runner == null && !tasks.isEmpty()) {
@@ -327,8 +330,7 @@ final class SharedLane implements EventLane {
         }
         boolean goesOn = true;
         while (goesOn && carrier.parked && !operation.isDone()) {
-            LockSupport.parkNanos(this, limit - ticker.nanos());
-            goesOn = limit - ticker.nanos() > 0 && !Thread.currentThread().isInterrupted();
+            goesOn = parkUntil(limit) && !Thread.currentThread().isInterrupted();
         }
         if (!carrier.parked) {
             // The thread that woke this one has added it to those that are awake.
@@ -345,5 +347,15 @@ final class SharedLane implements EventLane {
             lock.unlock();
         }
         return goesOn;
+    }
+
+    /** Parks once; returns whether time is left. A wait without a limit needs no clock and no timer of the operating system. */
+    private boolean parkUntil(OptionalLong limit) {
+        if (limit.isEmpty()) {
+            LockSupport.park(this);
+            return true;
+        }
+        LockSupport.parkNanos(this, limit.getAsLong() - ticker.nanos());
+        return limit.getAsLong() - ticker.nanos() > 0;
     }
 }

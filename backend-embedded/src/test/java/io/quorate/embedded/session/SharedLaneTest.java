@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 final class SharedLaneTest {
 
     private static final Duration LONG = Duration.ofSeconds(50);
+    private static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
 
     /** Serves the timers of the lanes. */
     private final class Work implements EnsembleLoop.Work {
@@ -185,6 +187,31 @@ final class SharedLaneTest {
         Thread.currentThread().interrupt();
         assertThat(lane.carry(() -> never, LONG)).isNotDone();
         assertThat(Thread.interrupted()).isTrue();
+    }
+
+    @Test
+    void callerWithoutALimitWaitsUntilItIsServedOrInterrupted() {
+        CompletableFuture<String> operation = new CompletableFuture<>();
+        whenParkedWithoutTimer(() -> lane.execute(() -> operation.complete("served")));
+        assertThat(lane.carry(() -> operation, FOREVER)).isCompletedWithValue("served");
+
+        whenParkedWithoutTimer(Thread.currentThread()::interrupt);
+        assertThat(lane.carry(CompletableFuture::new, FOREVER)).isNotDone();
+        assertThat(Thread.interrupted()).isTrue();
+    }
+
+    private void whenParkedWithoutTimer(Runnable action) {
+        Thread waiting = Thread.currentThread();
+        Thread other = new Thread(() -> {
+            while (waiting.getState() != Thread.State.WAITING || !lane.equals(LockSupport.getBlocker(waiting))) {
+                if (over.get()) {
+                    return;
+                }
+                Thread.onSpinWait();
+            }
+            action.run();
+        });
+        other.start();
     }
 
     @Test
