@@ -17,6 +17,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class Replica {
 
+    /**
+     * How many applied records keep their decoded transactions. The members of one process share the records, and the others apply them soon after
+     * the first one. If the whole log kept them, the garbage collector would copy them again and again.
+     */
+    static final int DECODED_RECORDS = 2_048;
+
     private StateMachine state = new StateMachine();
     private LogTail tail = new LogTail(LogPoint.GENESIS, List.of());
     private @Nullable StateMachine installing;
@@ -54,11 +60,14 @@ final class Replica {
     void apply(long applied, long through, ObjLongConsumer<Txn> listener) {
         for (long index = applied + 1; index <= through; index++) {
             listener.accept(apply(tail.get(index)), index);
+            if (index - DECODED_RECORDS > tail.base().index()) {
+                tail.get(index - DECODED_RECORDS).forgetContent();
+            }
         }
     }
 
     private Txn apply(LogRecord record) {
-        Txn txn = record.type() == RecordType.TXN ? (Txn) record.content(Replica::decode) : new Txn.NoOp();
+        Txn txn = record.type() == RecordType.TXN ? decode(record) : new Txn.NoOp();
         state.apply(record.index(), txn);
         if (record.type() != RecordType.TXN) {
             state.setRoster(state.roster().after(record));
@@ -66,8 +75,8 @@ final class Replica {
         return txn;
     }
 
-    private static Txn decode(byte[] payload) {
-        return TxnCodec.decode(ByteBuffer.wrap(payload));
+    private static Txn decode(LogRecord record) {
+        return record.content() instanceof Txn proposed ? proposed : TxnCodec.decode(ByteBuffer.wrap(record.payload()));
     }
 
     /** Prepares to continue from a received snapshot. The log begins after it at once; the state follows with {@link #installed}. */

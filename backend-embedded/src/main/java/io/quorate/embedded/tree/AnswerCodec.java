@@ -1,5 +1,6 @@
 package io.quorate.embedded.tree;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /** Encodes a leader's answers: the results that are part of the replicated state, and the refusals that are not. */
@@ -89,10 +90,13 @@ public final class AnswerCodec {
     }
 
     private static List<String> ownedBySession(List<NodeChange> changes) {
-        return changes.stream()
-                .filter(change -> change instanceof NodeChange.Created created && created.kind() == NodeKind.EPHEMERAL)
-                .map(NodeChange::path)
-                .toList();
+        List<String> paths = new ArrayList<>(1);
+        for (NodeChange change : changes) {
+            if (change instanceof NodeChange.Created created && created.kind() == NodeKind.EPHEMERAL) {
+                paths.add(created.path());
+            }
+        }
+        return paths;
     }
 
     /** Reads the result of some changes. */

@@ -4,7 +4,6 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Objects;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,10 +23,7 @@ public final class LogRecord {
     private final byte[] payload;
     private final long hash;
 
-    /**
-     * The decoded payload. If two threads decode it at the same time, their results are equal, and either one may
-     * remain.
-     */
+    /** The payload as its proposer had it before the encoding, until {@link #forgetContent}. */
     private @Nullable Object content;
 
     /**
@@ -81,18 +77,14 @@ public final class LogRecord {
         return payload;
     }
 
-    /**
-     * Returns the decoded payload. The members of one process share this record, so only the first caller decodes it.
-     *
-     * @param decoder decodes a payload into an immutable object; always the same function
-     */
-    public Object content(Function<byte[], Object> decoder) {
-        Object decoded = content;
-        if (decoded == null) {
-            decoded = decoder.apply(payload);
-            content = decoded;
-        }
-        return decoded;
+    /** Returns the decoded payload, or {@code null} if the caller has to decode it. Only a record that this process has proposed has one. */
+    public @Nullable Object content() {
+        return content;
+    }
+
+    /** Frees the decoded payload, which takes several times the memory of the bytes. */
+    public void forgetContent() {
+        content = null;
     }
 
     /** Returns the chain hash of the history that ends with this record. */
