@@ -258,7 +258,8 @@ final class QueueTracker {
         sharing.retainAll(line);
         departed.removeAll(line);
         QueueWatch all = whole;
-        // The new list makes up for earlier departures, so that the session need not read the queue for them.
+        // The list replaces a reading of the queue. If it still contains a ticket that has left, a watch finds that
+        // out.
         outdated = all != null && all.isMissingTickets();
         allLeft(departed);
     }

@@ -219,11 +219,11 @@ enum SourceBug {
     MEMBER_APPLIES_HALF_A_COMMIT(
             Check.SCHEDULES,
             "member/Replica.java",
-            "(Txn) record.content(Replica::decode)",
-            "record.content(Replica::decode) instanceof Txn.Write write && write.changes().size() > 1"
+            "? decode(record)",
+            "? decode(record) instanceof Txn.Write write && write.changes().size() > 1"
                     + " ? new Txn.Write(write.session(), write.operation(), write.acknowledged(), write.timeMillis(),"
                     + " write.changes().subList(0, write.changes().size() - 1), write.result())"
-                    + " : (Txn) record.content(Replica::decode)"),
+                    + " : decode(record)"),
     /** A failed commit leaves the parents that it created. */
     FAILED_COMMIT_CREATES_PARENTS(
             Check.HISTORIES,
