@@ -21,6 +21,9 @@ final class BareLog {
     /** The log begins again after so many bytes. */
     private static final int FILE_BYTES = 1 << 20;
 
+    /** A member that lags writes so many messages at a time, which leaves room in its buffer. */
+    private static final int MOST_MESSAGES = 1_000;
+
     private final BlockingQueue<List<byte[]>> waiting = new LinkedBlockingQueue<>();
 
     /** Creates a file and starts the thread. */
@@ -42,7 +45,9 @@ final class BareLog {
         ByteBuffer bytes = ByteBuffer.allocateDirect(FILE_BYTES);
         for (long position = 0; ; position %= FILE_BYTES) {
             List<byte[]> batch = new ArrayList<>();
-            for (List<byte[]> next = waiting.take(); next != null; next = waiting.poll()) {
+            for (List<byte[]> next = waiting.take();
+                    next != null;
+                    next = batch.size() < MOST_MESSAGES ? waiting.poll() : null) {
                 batch.addAll(next);
             }
             batch.forEach(bytes::put);

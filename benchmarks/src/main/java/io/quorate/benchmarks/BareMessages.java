@@ -18,7 +18,7 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Three processes that exchange the messages of a replicated write and do nothing else, which shows the least that any system needs.
+ * Three processes that exchange the messages of a replicated write and do nothing else, which shows the least that a member of ZAB or Raft needs.
  *
  * <p>A client in a follower's process sends a request to the leader. The leader proposes it to both followers, and tells both that it is committed
  * once two members have it. A process that reads several messages at once answers them with one write. With a {@link BareLog}, a member has a
@@ -78,7 +78,8 @@ final class BareMessages implements Service, Client {
         private final long[] copies = new long[FOLLOWERS + 1];
 
         Leader(ServerSocket listening, boolean logs) throws IOException {
-            for (int i = 0; i < FOLLOWERS; i++) {
+            // The follower with the clients connects last, and gets each message first.
+            for (int i = FOLLOWERS - 1; i >= 0; i--) {
                 followers[i] = listening.accept();
                 followers[i].setTcpNoDelay(true);
             }

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -76,9 +77,10 @@ final class HazelcastMembers implements Service {
     }
 
     private static HazelcastInstance start(List<Integer> ports, int electionMillis) {
-        // With two processors, the common pool has one thread, and Hazelcast starts a new thread for each callback
-        // instead.
-        System.setProperty("java.util.concurrent.ForkJoinPool.common.parallelism", "4");
+        if (ForkJoinPool.getCommonPoolParallelism() < 2) {
+            throw new IllegalStateException(
+                    "Hazelcast would start a thread for each callback: start the JVM with a larger common pool, as .ci/bench does");
+        }
         Config config = new Config();
         config.setClusterName("bench");
         config.setProperty("hazelcast.logging.type", "none");
@@ -111,8 +113,8 @@ final class HazelcastMembers implements Service {
 
     private void moveLeaderAway() throws Exception {
         subsystem().getAtomicLong("any").set(1);
-        while (raftNode().getLeader() == null || leadsHere()) {
-            if (leadsHere()) {
+        while (raftNode().getLeader() == null || leaderServesClients()) {
+            if (leaderServesClients()) {
                 CPMember other = group().members().stream()
                         .filter(member ->
                                 othersByPort.containsKey(member.getAddress().getPort()))
@@ -126,7 +128,7 @@ final class HazelcastMembers implements Service {
     }
 
     @Override
-    public boolean leadsHere() throws Exception {
+    public boolean leaderServesClients() throws Exception {
         return !othersByPort.isEmpty()
                 && raftNode().getLocalMember().equals(raftNode().getLeader());
     }

@@ -12,8 +12,6 @@ import org.apache.curator.test.TestingServer;
 /** A service in the process of its clients, as tests start it. */
 class InProcess implements Service {
 
-    private static final int SNAPSHOT_RECORDS = 1_000;
-
     /** Opens a client. */
     @FunctionalInterface
     private interface Opener {
@@ -34,10 +32,8 @@ class InProcess implements Service {
 
     /** Starts one member whose log and snapshots are on the disk, and not in the heap. */
     static Service durableQuorate() {
-        return quorate(EmbeddedEnsemble.of(EnsembleOptions.builder(1)
-                .directory(Processes.DISK)
-                .snapshotRecords(SNAPSHOT_RECORDS)
-                .build()));
+        return quorate(EmbeddedEnsemble.of(
+                EnsembleOptions.builder(1).directory(Processes.DISK).build()));
     }
 
     private static Service quorate(EmbeddedEnsemble ensemble) {

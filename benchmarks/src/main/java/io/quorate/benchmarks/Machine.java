@@ -23,8 +23,11 @@ final class Machine {
     /** Appends a record to a file and forces it to the disk. */
     static Figure force(double seconds) throws Exception {
         Files.createDirectories(Processes.DISK);
-        try (FileChannel file =
-                FileChannel.open(Processes.DISK.resolve("log"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        try (FileChannel file = FileChannel.open(
+                Processes.DISK.resolve("log"),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.TRUNCATE_EXISTING,
+                StandardOpenOption.WRITE)) {
             ByteBuffer entry = ByteBuffer.allocate(Client.VALUE_SIZE);
             return Load.onThreads(1, seconds, i -> () -> {
                 file.write(entry.rewind());

@@ -95,12 +95,10 @@ final class Processes {
         }
     }
 
-    /** Kills the children of a process and waits for their end. */
-    static void endChildren(ProcessHandle parent) {
-        parent.children().toList().forEach(child -> {
-            child.destroyForcibly();
-            child.onExit().orTimeout(1, TimeUnit.MINUTES).join();
-        });
+    /** Kills a process and waits for its end. */
+    static void kill(ProcessHandle process) {
+        process.destroyForcibly();
+        process.onExit().orTimeout(1, TimeUnit.MINUTES).join();
     }
 
     /** Deletes what the members of a measurement have written. */

@@ -79,7 +79,7 @@ final class QuorateMembers implements Service {
     }
 
     @Override
-    public boolean leadsHere() {
+    public boolean leaderServesClients() {
         return member.leader() == SIZE;
     }
 

@@ -42,7 +42,7 @@ record Section(String title, String note, int warmUpSeconds, List<Subject> subje
                     EnumSet.range(Row.LOCK_1, Row.WRITES)),
             new Section(
                     "Three members over TCP, without a disk",
-                    "Quorate writes its log to a RAM disk, and Hazelcast keeps everything in memory. *Bare messages* are the floor: three processes that"
+                    "Quorate writes its log to a RAM disk, and Hazelcast keeps everything in memory. *Bare messages* are the floor of both protocols: three processes that"
                             + " exchange the messages of one write for each cycle, and do nothing else. *With a log*, each also has a thread that"
                             + " forces the messages to the RAM disk. A hand-over needs at least one write, too.",
                     120,
@@ -81,7 +81,8 @@ record Section(String title, String note, int warmUpSeconds, List<Subject> subje
                     EnumSet.of(Row.BREAKER_1, Row.BREAKER_2)),
             new Section(
                     "Memory",
-                    "The heap of one durable member after a full collection, with the part of the log that it keeps in memory.",
+                    "By how much the heap of one durable member grows, after a full collection. Quorate also keeps its newest 50,000 to 100,000 writes"
+                            + " in memory, however many entries there are. Both measurements contain these.",
                     0,
                     List.of(QUORATE_IN_PROCESS, CURATOR_TEST),
                     EnumSet.of(Row.HEAP)),

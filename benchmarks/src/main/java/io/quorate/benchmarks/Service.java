@@ -14,8 +14,8 @@ interface Service extends AutoCloseable {
         throw new UnsupportedOperationException("it is no quorum of Quorate");
     }
 
-    /** Returns whether the clients' own member has become the leader of other processes. That would save them a round trip, and spoil the comparison. */
-    default boolean leadsHere() throws Exception {
+    /** Returns whether a member that serves the clients has become the leader. That would save them a round trip, and spoil the comparison. */
+    default boolean leaderServesClients() throws Exception {
         return false;
     }
 

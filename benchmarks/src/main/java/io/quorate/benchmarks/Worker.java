@@ -21,10 +21,11 @@ final class Worker {
     static final String FIGURE = "figure ";
     static final String FAILED = "failed ";
 
+    private static final int MEMBERS = 3;
     private static final int STARTS = 10;
     private static final int ENTRIES = 100_000;
     private static final int IN_FLIGHT = 1_000;
-    private static final int SMALL_WRITES = 60_000;
+    private static final int SMALL_WRITES = 150_000;
     private static final int COLLECTIONS = 3;
     private static final int WRITING_SECONDS_BEFORE_KILL = 5;
 
@@ -44,17 +45,17 @@ final class Worker {
             while (commands.hasNext()) {
                 Row row = Row.valueOf(commands.next());
                 Figure figure = worker.measure(row, Double.parseDouble(commands.next()));
-                if (row.isRate() && worker.service != null && worker.service.leadsHere()) {
+                if (row.isRate() && worker.service != null && worker.service.leaderServesClients()) {
                     throw new IllegalStateException(
-                            "the leadership has moved into the clients' process: run the row again");
+                            "a member that serves clients has become the leader: run the row again");
                 }
                 System.out.println(FIGURE + figure);
             }
-        } catch (Exception e) {
+        } catch (Exception | Error e) {
             e.printStackTrace();
             System.out.println(FAILED + e.getMessage());
         } finally {
-            Processes.endChildren(ProcessHandle.current());
+            ProcessHandle.current().children().forEach(Processes::kill);
             // Some libraries leave threads behind.
             System.exit(0);
         }
@@ -72,7 +73,7 @@ final class Worker {
             case KILL -> {
                 Client writer = client(0);
                 Figure unused = writes(writer, WRITING_SECONDS_BEFORE_KILL);
-                yield Load.gap(writer, service(3).leader());
+                yield Load.gap(writer, service().leader());
             }
             case STARTS_1 -> starts(1);
             case STARTS_3 -> starts(3);
@@ -89,10 +90,10 @@ final class Worker {
         };
     }
 
-    private Service service(int members) throws Exception {
+    private Service service() throws Exception {
         Service running = service;
         if (running == null) {
-            running = subject.start(members);
+            running = subject.start(MEMBERS);
             service = running;
         }
         return running;
@@ -100,7 +101,7 @@ final class Worker {
 
     private Client client(int number) throws Exception {
         while (clients.size() <= number) {
-            clients.add(service(3).client(clients.size()));
+            clients.add(service().client(clients.size()));
         }
         return clients.get(number);
     }
@@ -125,7 +126,7 @@ final class Worker {
 
     private Figure growth(int sessions, int entries, double seconds) throws Exception {
         if (growth == null) {
-            growth = new Growth(service(3).backend(), sessions, entries);
+            growth = new Growth(service().backend(), sessions, entries);
         }
         return Load.inFlight(IN_FLIGHT, seconds, growth::write);
     }
@@ -148,14 +149,14 @@ final class Worker {
     private Figure heap() throws Exception {
         service = subject == Subject.QUORATE_IN_PROCESS ? InProcess.durableQuorate() : subject.start(1);
         Client client = client(0);
-        long before = usedHeap(client, IN_FLIGHT);
+        long before = usedHeap(client);
         client.fill(ENTRIES);
-        return Figure.of((double) (usedHeap(client, SMALL_WRITES) - before) / ENTRIES);
+        return Figure.of((double) (usedHeap(client) - before) / ENTRIES);
     }
 
-    /** Small writes first push the large ones out of the log that the member keeps in memory. */
-    private static long usedHeap(Client client, int smallWrites) {
-        for (int i = 0; i < smallWrites / IN_FLIGHT; i++) {
+    /** Small writes first fill the log that the member keeps in memory, so that both measurements contain about the same log. */
+    private static long usedHeap(Client client) {
+        for (int i = 0; i < SMALL_WRITES / IN_FLIGHT; i++) {
             CompletableFuture.allOf(Stream.generate(client::commitAsync)
                             .limit(IN_FLIGHT)
                             .toArray(CompletableFuture<?>[]::new))

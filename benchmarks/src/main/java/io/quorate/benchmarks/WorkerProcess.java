@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.io.Writer;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -19,29 +21,41 @@ final class WorkerProcess implements AutoCloseable {
     private final Consumer<String> onFailure;
     private final Process process;
 
+    /** The members of the worker. If it dies, they are no longer its children. */
+    private final Set<ProcessHandle> members = ConcurrentHashMap.newKeySet();
+
+    private boolean failed;
+
     /** Starts the process. {@code onFailure} gets the reason if it ends too early. */
     WorkerProcess(Subject subject, List<Row> rows, Consumer<String> onFailure) throws IOException {
         this.subject = subject;
         this.rows = rows;
         this.onFailure = onFailure;
-        // Three members in one process share its heap.
+        // Three members with a million entries each need a large heap if they share it.
+        boolean large = subject == Subject.QUORATE_IN_PROCESS && rows.get(0).isGrowth();
         List<String> options = List.of(
                 "-D" + Processes.DIRECTORY + "=" + subject.id() + "-"
                         + rows.get(0).id(),
-                subject == Subject.QUORATE_IN_PROCESS ? "-Xmx8g" : "-Xmx3g");
+                large ? "-Xmx8g" : "-Xmx3g");
         this.process = Processes.java(options, Worker.class, List.of(subject)).start();
     }
 
     /** Measures a row. Returns nothing after a failure, now or earlier. */
     Optional<Figure> measure(Row row, double seconds) {
+        if (failed) {
+            return Optional.empty();
+        }
         CompletableFuture<Boolean> answered = new CompletableFuture<>();
         answered.orTimeout((long) seconds + PATIENCE_SECONDS, TimeUnit.SECONDS).exceptionally(overdue -> {
             close();
             return false;
         });
         try {
-            return process.isAlive() ? Optional.of(ask(row, seconds)) : Optional.empty();
+            Figure figure = ask(row, seconds);
+            process.children().forEach(members::add);
+            return Optional.of(figure);
         } catch (IOException e) {
+            failed = true;
             onFailure.accept(row.id() + ": " + (answered.isDone() ? "no answer in time" : e.getMessage()));
             close();
             return Optional.empty();
@@ -68,7 +82,8 @@ final class WorkerProcess implements AutoCloseable {
     /** Kills the worker and its members, and waits for their end. */
     @Override
     public void close() {
-        Processes.endChildren(process.toHandle());
-        process.destroyForcibly().onExit().join();
+        process.children().forEach(members::add);
+        members.forEach(Processes::kill);
+        Processes.kill(process.toHandle());
     }
 }

@@ -23,6 +23,7 @@ final class ZooKeeperServers implements Service {
     private final Map<Integer, Process> serversByPort = new LinkedHashMap<>();
     private final String connectString;
     private final boolean curator;
+    private final Process firstLeader;
 
     /**
      * Starts the servers.
@@ -37,10 +38,10 @@ final class ZooKeeperServers implements Service {
             serversByPort.put(ports.get(id - 1), start(id, ports));
         }
         // A client picks its server at random. One that picked the leader would save a round trip.
-        Process leader = leader();
+        firstLeader = leader();
         List<String> followers = new ArrayList<>();
         for (int port : ports.subList(0, SIZE)) {
-            if (!leader.equals(serversByPort.get(port))) {
+            if (!firstLeader.equals(serversByPort.get(port))) {
                 followers.add(HOST + ":" + (far ? Delay.before(port) : port));
             }
         }
@@ -72,6 +73,11 @@ final class ZooKeeperServers implements Service {
         return curator
                 ? new CuratorClient(connectString, number)
                 : QuorateClient.of(Quorate.open("zookeeper://" + connectString + "/recipes"), number);
+    }
+
+    @Override
+    public boolean leaderServesClients() throws InterruptedException, SSLContextException {
+        return !leader().equals(firstLeader);
     }
 
     @Override
