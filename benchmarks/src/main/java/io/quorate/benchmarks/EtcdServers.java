@@ -64,6 +64,8 @@ final class EtcdServers implements Service {
         return io.etcd.jetcd.Client.builder()
                 .endpoints(serversByUrl.keySet().toArray(String[]::new))
                 .loadBalancerPolicy("round_robin")
+                // The servers close a connection that sends pings while it is idle.
+                .keepaliveWithoutCalls(false)
                 .build();
     }
 

@@ -88,6 +88,9 @@ final class RatisPeers implements Service {
         // With the default of 150 to 300 ms, peers on a busy machine change their leader again and again.
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, TimeDuration.valueOf(1_000, TimeUnit.MILLISECONDS));
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, TimeDuration.valueOf(1_300, TimeUnit.MILLISECONDS));
+        // The default pause between two messages to a follower, 1 ms, slows single writes. Without a pause, many writes
+        // share no message.
+        RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.valueOf(300, TimeUnit.MICROSECONDS));
         RaftServer server = RaftServer.newBuilder()
                 .setServerId(peer.getId())
                 .setGroup(group)
