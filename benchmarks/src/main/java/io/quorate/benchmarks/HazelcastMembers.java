@@ -33,7 +33,7 @@ final class HazelcastMembers implements Service {
     private final List<HazelcastInstance> instances = new ArrayList<>();
 
     private static final int ELECTION_MILLIS = 2_000;
-    private static final int ELECTION_MILLIS_IN_TESTS = 500;
+    private static final int ELECTION_MILLIS_IN_TESTS = 100;
 
     private static final int SECONDS_PER_DAY = 86_400;
 
@@ -48,7 +48,7 @@ final class HazelcastMembers implements Service {
                     ports.get(i),
                     Processes.java(HazelcastMembers.class, rotated(ports, i)).start());
         }
-        members.instances.add(start(ports, ELECTION_MILLIS));
+        members.instances.add(start(ports, ports.size(), ELECTION_MILLIS));
         members.moveLeaderAway();
         return members;
     }
@@ -58,7 +58,8 @@ final class HazelcastMembers implements Service {
         HazelcastMembers members = new HazelcastMembers();
         List<Integer> ports = FreePorts.find(count);
         for (int i = 0; i < count; i++) {
-            members.instances.add(start(rotated(ports, i), ELECTION_MILLIS_IN_TESTS));
+            // A member would wait a second for the ports of those that have not started yet.
+            members.instances.add(start(rotated(ports.subList(0, i + 1), i), count, ELECTION_MILLIS_IN_TESTS));
         }
         return members;
     }
@@ -72,11 +73,12 @@ final class HazelcastMembers implements Service {
     /** Runs one member. The arguments are its own port and those of the others. */
     public static void main(String[] args) throws IOException {
         HazelcastInstance unused =
-                start(List.of(args).stream().map(Integer::valueOf).toList(), ELECTION_MILLIS);
+                start(List.of(args).stream().map(Integer::valueOf).toList(), args.length, ELECTION_MILLIS);
         Processes.awaitParent();
     }
 
-    private static HazelcastInstance start(List<Integer> ports, int electionMillis) {
+    /** Starts one of {@code size} members on the first port. It looks for the others on the remaining ports. */
+    private static HazelcastInstance start(List<Integer> ports, int size, int electionMillis) {
         if (ForkJoinPool.getCommonPoolParallelism() < 2) {
             throw new IllegalStateException(
                     "Hazelcast would start a thread for each callback: start the JVM with a larger common pool, as .ci/bench does");
@@ -97,9 +99,9 @@ final class HazelcastMembers implements Service {
         join.getAutoDetectionConfig().setEnabled(false);
         join.getTcpIpConfig().setEnabled(true);
         ports.forEach(port -> join.getTcpIpConfig().addMember("127.0.0.1:" + port));
-        if (ports.size() > 1) {
+        if (size > 1) {
             config.getCPSubsystemConfig()
-                    .setCPMemberCount(ports.size())
+                    .setCPMemberCount(size)
                     .getRaftAlgorithmConfig()
                     .setLeaderElectionTimeoutInMillis(electionMillis)
                     .setUncommittedEntryCountToRejectNewAppends(MOST_UNCOMMITTED);

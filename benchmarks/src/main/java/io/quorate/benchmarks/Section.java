@@ -81,8 +81,8 @@ record Section(String title, String note, int warmUpSeconds, List<Subject> subje
                     EnumSet.of(Row.BREAKER_1, Row.BREAKER_2)),
             new Section(
                     "Memory",
-                    "By how much the heap of one durable member grows, after a full collection. Quorate also keeps its newest 50,000 to 100,000 writes"
-                            + " in memory, however many entries there are. Both measurements contain these.",
+                    "By how much the heap of one durable member grows, as the mean of 20 full collections. Quorate also keeps its newest 50,000 to 100,000 writes"
+                            + " in memory, however many entries there are. That is not counted.",
                     0,
                     List.of(QUORATE_IN_PROCESS, CURATOR_TEST),
                     EnumSet.of(Row.HEAP)),

@@ -25,8 +25,8 @@ final class Worker {
     private static final int STARTS = 10;
     private static final int ENTRIES = 100_000;
     private static final int IN_FLIGHT = 1_000;
-    private static final int SMALL_WRITES = 150_000;
-    private static final int COLLECTIONS = 3;
+    private static final int WRITES_TO_FILL_LOG = 100_000;
+    private static final int HEAP_SAMPLES = 20;
     private static final int WRITING_SECONDS_BEFORE_KILL = 5;
 
     private final Subject subject;
@@ -149,22 +149,32 @@ final class Worker {
     private Figure heap() throws Exception {
         service = subject == Subject.QUORATE_IN_PROCESS ? InProcess.durableQuorate() : subject.start(1);
         Client client = client(0);
-        long before = usedHeap(client);
+        double before = usedHeap(client);
         client.fill(ENTRIES);
-        return Figure.of((double) (usedHeap(client) - before) / ENTRIES);
+        return Figure.of((usedHeap(client) - before) / ENTRIES);
     }
 
-    /** Small writes first fill the log that the member keeps in memory, so that both measurements contain about the same log. */
-    private static long usedHeap(Client client) {
-        for (int i = 0; i < SMALL_WRITES / IN_FLIGHT; i++) {
+    /**
+     * Returns the mean of many measurements with writes between them. The log that a member keeps in memory grows and is cut again, so a single measurement
+     * would depend on its moment.
+     */
+    private static double usedHeap(Client client) {
+        write(client, WRITES_TO_FILL_LOG);
+        long sum = 0;
+        for (int i = 0; i < HEAP_SAMPLES; i++) {
+            write(client, WRITES_TO_FILL_LOG / HEAP_SAMPLES);
+            System.gc();
+            sum += Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+        }
+        return (double) sum / HEAP_SAMPLES;
+    }
+
+    private static void write(Client client, int count) {
+        for (int i = 0; i < count / IN_FLIGHT; i++) {
             CompletableFuture.allOf(Stream.generate(client::commitAsync)
                             .limit(IN_FLIGHT)
                             .toArray(CompletableFuture<?>[]::new))
                     .join();
         }
-        for (int i = 0; i < COLLECTIONS; i++) {
-            System.gc();
-        }
-        return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
     }
 }
