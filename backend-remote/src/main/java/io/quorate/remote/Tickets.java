@@ -4,8 +4,8 @@ import io.quorate.Key;
 import io.quorate.spi.QueueEntry;
 import io.quorate.spi.TicketName;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -22,6 +22,8 @@ final class Tickets {
      */
     static final int LAST_SEQUENCE = Integer.MAX_VALUE - (1 << 20);
 
+    private static final HexFormat HEX = HexFormat.of();
+
     private Tickets() {}
 
     /**
@@ -31,8 +33,8 @@ final class Tickets {
      * the owner, by which a watch recognizes that one transaction may have removed several tickets; see {@link QueueWatch}.
      */
     static String newId(long session) {
-        return String.format(
-                Locale.ROOT, "%016x%016x", session, ThreadLocalRandom.current().nextLong());
+        return HEX.toHexDigits(session)
+                + HEX.toHexDigits(ThreadLocalRandom.current().nextLong());
     }
 
     /** Returns the part of a ticket's id that identifies its owner. */

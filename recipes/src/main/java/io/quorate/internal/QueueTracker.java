@@ -199,7 +199,7 @@ final class QueueTracker {
                         () -> {
                             nextWatching = null;
                             if (listener.isOpen() && watchOwnUpTo(newestOwn)) {
-                                watchOwnSoon(held);
+                                watchOwnSoon(listener.held() > 0);
                             }
                         },
                         held ? HELD_UNWATCHED : WAITING_UNWATCHED);

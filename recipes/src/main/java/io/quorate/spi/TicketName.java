@@ -4,8 +4,6 @@ import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import java.util.Comparator;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * The last segment of a ticket's key: {@code label-id-sequence}.
@@ -40,15 +38,10 @@ public record TicketName(String label, String id, int sequence) {
 
     private static final int MIN_LENGTH = 1 + 1 + ID_DIGITS + 1 + SEQUENCE_CHARACTERS;
 
-    /** Made once a segment is long enough to be a name: most programs start without. */
-    private static final class Form {
-        static final Pattern NAME = Pattern.compile("([a-z0-9]{1,16})-([0-9a-f]{32})-([0-9]{10}|-[0-9]{9,10})");
-    }
-
     /** Checks the forms stated above. */
     public TicketName {
         checkLabel(label);
-        if (id.length() != ID_DIGITS || !consistsOfDigitsAndLetters(id, 'f')) {
+        if (!isId(id)) {
             throw new IllegalArgumentException("a ticket id has 32 lower-case hexadecimal digits");
         }
     }
@@ -59,9 +52,17 @@ public record TicketName(String label, String id, int sequence) {
      * @throws IllegalArgumentException naming the form
      */
     public static void checkLabel(String label) {
-        if (label.isEmpty() || label.length() > MAX_LABEL || !consistsOfDigitsAndLetters(label, 'z')) {
+        if (!isLabel(label)) {
             throw new IllegalArgumentException("a ticket label has 1 to 16 characters out of a-z and 0-9");
         }
+    }
+
+    private static boolean isLabel(String text) {
+        return !text.isEmpty() && text.length() <= MAX_LABEL && consistsOfDigitsAndLetters(text, 'z');
+    }
+
+    private static boolean isId(String text) {
+        return text.length() == ID_DIGITS && consistsOfDigitsAndLetters(text, 'f');
     }
 
     private static boolean consistsOfDigitsAndLetters(String text, char lastLetter) {
@@ -100,21 +101,23 @@ public record TicketName(String label, String id, int sequence) {
 
     /** Reads a segment; empty if it is no ticket's name. */
     public static Optional<TicketName> parse(String segment) {
-        if (segment.length() < MIN_LENGTH) {
+        // A waiter reads all names of its queue twice for each grant, so a regular expression would be too slow.
+        int idStart = segment.indexOf('-') + 1;
+        int idEnd = idStart + ID_DIGITS;
+        if (idStart == 0 || !segment.startsWith("-", idEnd)) {
             return Optional.empty();
         }
-        Matcher matcher = Form.NAME.matcher(segment);
-        if (!matcher.matches()) {
+        String label = segment.substring(0, idStart - 1);
+        String id = segment.substring(idStart, idEnd);
+        String digits = segment.substring(idEnd + 1);
+        try {
+            int sequence = Integer.parseInt(digits);
+            // Each number has one spelling.
+            boolean isName = isLabel(label) && isId(id) && digits.equals(padded(sequence));
+            return isName ? Optional.of(new TicketName(label, id, sequence)) : Optional.empty();
+        } catch (NumberFormatException e) {
             return Optional.empty();
         }
-        String digits = matcher.group(3);
-        long sequence = Long.parseLong(digits);
-        // A negative number has nine digits unless it needs ten, and zero has no sign.
-        long largest = digits.charAt(0) != '-' ? sequence : digits.length() > SEQUENCE_CHARACTERS ? -1_000_000_000 : -1;
-        if (sequence != (int) sequence || sequence > largest) {
-            return Optional.empty();
-        }
-        return Optional.of(new TicketName(matcher.group(1), matcher.group(2), (int) sequence));
     }
 
     /**
@@ -123,11 +126,14 @@ public record TicketName(String label, String id, int sequence) {
      */
     @Override
     public String toString() {
-        // Names are compared with keys all the time, so that a formatter would cost more than most of what is done with
-        // them.
+        return label + "-" + id + "-" + padded(sequence);
+    }
+
+    private static String padded(int sequence) {
+        // Names are compared with keys all the time, and a formatter would cost more than the comparison.
         String sign = sequence < 0 ? "-" : "";
         String digits = Long.toString(Math.abs((long) sequence));
         int zeros = Math.max(0, SEQUENCE_CHARACTERS - sign.length() - digits.length());
-        return label + "-" + id + "-" + sign + "0".repeat(zeros) + digits;
+        return sign + "0".repeat(zeros) + digits;
     }
 }

@@ -69,6 +69,21 @@ class TicketNameTest {
     }
 
     @Test
+    void nameWithOneChangedCharacterIsATicketOnlyIfItHasTheForm() {
+        String name = "read-" + ID + "-0000000042";
+        for (int i = 0; i <= name.length(); i++) {
+            for (String character : List.of("", "-", "+", "0", "f", "g", "F", " ", "\u0661")) {
+                for (int replaced = 0; replaced <= Math.min(1, name.length() - i); replaced++) {
+                    String changed = name.substring(0, i) + character + name.substring(i + replaced);
+                    assertThat(TicketName.isReserved(changed))
+                            .as(changed)
+                            .isEqualTo(changed.matches("[a-z0-9]{1,16}-[0-9a-f]{32}-[-0][0-9]{9}"));
+                }
+            }
+        }
+    }
+
+    @Test
     void badPartsAreRefused() {
         assertThatIllegalArgumentException().isThrownBy(() -> new TicketName("", ID, 0));
         assertThatIllegalArgumentException().isThrownBy(() -> new TicketName("a-b", ID, 0));

@@ -53,6 +53,10 @@ class ScriptedSession implements Session {
     private final List<CompletableFuture<Void>> removals = new ArrayList<>();
     final List<CompletableFuture<Optional<Entry>>> reads = new ArrayList<>();
     final List<Runnable> timers = new ArrayList<>();
+
+    /** The delays of all timers that were set. */
+    final List<Duration> delays = new ArrayList<>();
+
     final List<CompletableFuture<Listing>> listings = new ArrayList<>();
     final List<CompletableFuture<CommitResult>> commits = new ArrayList<>();
 
@@ -238,6 +242,7 @@ class ScriptedSession implements Session {
             @Override
             public Subscription schedule(Runnable task, Duration delay) {
                 timers.add(task);
+                delays.add(delay);
                 return () -> timers.remove(task);
             }
 

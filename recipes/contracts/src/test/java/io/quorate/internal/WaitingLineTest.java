@@ -13,6 +13,7 @@ import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.Ticket;
 import io.quorate.spi.WatchBatch;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -165,6 +166,23 @@ final class WaitingLineTest {
         session.runTimers();
         assertThat(session.isWatched(QUEUE, 1)).isTrue();
         assertThat(given).isCompleted();
+    }
+
+    @Test
+    void waitingTicketDoesNotInheritTheShortDelayOfAReleasedOne() {
+        join(QUEUE);
+        session.ticket(0, QUEUE, 0);
+        assertThat(session.delays).contains(Duration.ofMillis(10));
+        CompletableFuture<Void> given = owned.get(0).closeAsync();
+        session.answerDequeues();
+        join(QUEUE);
+        session.ticket(1, QUEUE, 3, 1, 2);
+
+        session.runTimers();
+
+        assertThat(given).isCompleted();
+        assertThat(session.isWatched(QUEUE, 3)).isFalse();
+        assertThat(session.delays).endsWith(Duration.ofMillis(100)).containsOnlyOnce(Duration.ofMillis(10));
     }
 
     @Test
