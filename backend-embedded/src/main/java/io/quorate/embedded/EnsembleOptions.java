@@ -190,7 +190,7 @@ public final class EnsembleOptions {
         }
 
         /**
-         * Sets after how many records a member takes a snapshot, or a quarter as many as there are nodes if that is more; positive. The
+         * Sets after how many records a member takes a snapshot, or half as many as there are nodes if that is more; positive. The
          * default is 10,000 in memory and 50,000 with a directory.
          */
         public Builder snapshotRecords(int value) {
@@ -199,7 +199,7 @@ public final class EnsembleOptions {
         }
 
         /**
-         * Sets after how many bytes of records a member takes a snapshot at the latest, or a quarter of what the nodes take if that is
+         * Sets after how many bytes of records a member takes a snapshot at the latest, or half of what the nodes take if that is
          * more; positive, 16 MiB by default. The member keeps up to twice as many in memory, so that a follower that lags a little
          * needs no snapshot.
          */

@@ -364,7 +364,7 @@ public final class MemberOptions {
         }
 
         /**
-         * Sets after how many records the member takes a snapshot, or a quarter as many as there are nodes if that is more; positive,
+         * Sets after how many records the member takes a snapshot, or half as many as there are nodes if that is more; positive,
          * 50,000 by default.
          */
         public Builder snapshotRecords(int value) {
@@ -373,7 +373,7 @@ public final class MemberOptions {
         }
 
         /**
-         * Sets after how many bytes of records the member takes a snapshot at the latest, or a quarter of what the nodes take if that
+         * Sets after how many bytes of records the member takes a snapshot at the latest, or half of what the nodes take if that
          * is more; positive, 16 MiB by default. It keeps up to twice as many in memory.
          */
         public Builder snapshotBytes(long value) {

@@ -19,7 +19,7 @@ final class Snapshots {
     private static final int PIECE_BYTES = 1024;
 
     /** How many times as large as the log behind its last snapshot a large state may be, so that snapshots cost little beside what they follow. */
-    private static final int STATE_PER_LOG = 4;
+    private static final int STATE_PER_LOG = 2;
 
     /** The estimated heap of a record in the log beside its payload, which it may keep twice: as bytes, and decoded. */
     private static final int RECORD_BYTES = 400;

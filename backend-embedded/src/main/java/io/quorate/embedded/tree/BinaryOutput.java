@@ -79,18 +79,27 @@ public final class BinaryOutput {
 
     /** Writes the bytes without their length. */
     public void raw(byte[] value) {
-        reserve(value.length);
-        System.arraycopy(value, 0, bytes, size, value.length);
-        size += value.length;
+        raw(value, value.length);
+    }
+
+    private void raw(byte[] array, int length) {
+        reserve(length);
+        System.arraycopy(array, 0, bytes, size, length);
+        size += length;
     }
 
     /** Writes a node's value: its length plus one and its bytes, or zero for {@code null}. */
     public void data(byte @Nullable [] value) {
-        if (value == null) {
+        data(value, value == null ? 0 : value.length);
+    }
+
+    /** Writes the first bytes of an array as a node's value. */
+    void data(byte @Nullable [] array, int length) {
+        if (array == null) {
             number(0);
         } else {
-            number(value.length + 1L);
-            raw(value);
+            number(length + 1L);
+            raw(array, length);
         }
     }
 

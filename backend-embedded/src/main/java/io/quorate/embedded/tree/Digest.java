@@ -77,7 +77,7 @@ final class Digest {
                 + node.version * K7
                 + node.aversion * K8
                 + node.kind.number() * K9
-                + (node.data == null ? -1 : node.data.length) * K10
+                + (node.array == null ? -1 : node.dataLength()) * K10
                 + access(node.access);
         if (children != null) {
             hash += children.cversion * K11 + children.sequence * K12 + children.count * K13;
@@ -102,8 +102,8 @@ final class Digest {
      * distinguishes.
      */
     static long value(Znode node) {
-        byte[] data = node.data;
-        return data == null || data.length == 0 ? 0 : bytes(node.pathHash, data);
+        byte[] array = node.array;
+        return array == null || node.dataLength() == 0 ? 0 : bytes(node.pathHash, array, node.dataLength());
     }
 
     /** Returns the hash of a session and of its answers. */
@@ -135,21 +135,21 @@ final class Digest {
 
     /** Returns the hash of a session's password and owner name, which never change. */
     static long identity(byte[] password, String ownerName) {
-        return text(bytes(K5, password), ownerName);
+        return text(bytes(K5, password, password.length), ownerName);
     }
 
-    /** Hashes the bytes in two independent chains, which a processor computes in parallel. */
-    private static long bytes(long seed, byte[] bytes) {
-        long even = seed * K0 + bytes.length;
+    /** Hashes the first bytes of an array in two independent chains, which a processor computes in parallel. */
+    private static long bytes(long seed, byte[] bytes, int length) {
+        long even = seed * K0 + length;
         long odd = K3;
         int i = 0;
-        for (; i <= bytes.length - 2 * Long.BYTES; i += 2 * Long.BYTES) {
+        for (; i <= length - 2 * Long.BYTES; i += 2 * Long.BYTES) {
             even = (even ^ (long) LONGS.get(bytes, i)) * K1;
             odd = (odd ^ (long) LONGS.get(bytes, i + Long.BYTES)) * K2;
             even ^= even >>> 29;
             odd ^= odd >>> 31;
         }
-        for (; i < bytes.length; i++) {
+        for (; i < length; i++) {
             even = (even ^ (bytes[i] & 0xFF)) * K2;
             even ^= even >>> 29;
         }

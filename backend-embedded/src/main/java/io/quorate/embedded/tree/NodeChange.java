@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A change of one node in a {@link Txn}.
  *
- * <p>The position of a change in its transaction is its <em>ordinal</em>. Index and ordinal identify it. The tree
- * shares the arrays, so do not modify them. Two changes with equal arrays are not equal.
+ * <p>The position of a change in its transaction is its <em>ordinal</em>. Index and ordinal identify it. The members
+ * of a process share the arrays, so do not modify them. Two changes with equal arrays are not equal.
  */
 public sealed interface NodeChange {
 

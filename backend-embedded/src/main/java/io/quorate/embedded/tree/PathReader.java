@@ -1,6 +1,7 @@
 package io.quorate.embedded.tree;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -8,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads a state by path, as ZooKeeper's clients do: the root is a node like any other, and every name is visible.
  *
- * <p>Confined to the thread of the state. Arrays are shared with the tree and must not be modified.
+ * <p>Confined to the thread of the state.
  */
 public record PathReader(StateMachine state) {
 
@@ -23,10 +24,10 @@ public record PathReader(StateMachine state) {
         return Optional.ofNullable(find(path)).map(Znode::stat);
     }
 
-    /** Returns the value of a node; {@code null} if it has none or does not exist. */
+    /** Returns a copy of the value of a node; {@code null} if it has none or does not exist. */
     public byte @Nullable [] data(String path) {
         Znode node = find(path);
-        return node == null ? null : node.data;
+        return node == null || node.array == null ? null : Arrays.copyOf(node.array, node.dataLength());
     }
 
     /** Returns the access list of a node; an open one if the node does not exist. */

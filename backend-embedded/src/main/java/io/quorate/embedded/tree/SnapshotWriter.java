@@ -212,7 +212,7 @@ public final class SnapshotWriter implements AutoCloseable {
         output.signed(node.aversion);
         output.signed(children == null ? 0 : children.cversion);
         output.signed(children == null ? 0 : children.sequence);
-        output.data(node.data);
+        output.data(node.array, node.dataLength());
         if (!node.access.isOpen()) {
             node.access.write(output);
         }

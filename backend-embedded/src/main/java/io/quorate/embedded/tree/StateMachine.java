@@ -312,9 +312,10 @@ public final class StateMachine {
     }
 
     private static Entry entry(Key key, Znode node) {
+        byte[] data = node.data();
         return new Entry(
                 key,
-                node.data == null ? null : Bytes.of(node.data),
+                data == null ? null : Bytes.of(data),
                 node.czxid,
                 node.mzxid,
                 node.isEphemeral() ? new SessionId(node.owner) : null,

@@ -2,6 +2,7 @@ package io.quorate.embedded.tree;
 
 import io.quorate.Bytes;
 import io.quorate.spi.QueueEntry;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,11 +28,18 @@ final class Znode {
     /** The {@link #czxid} of a node whose record the snapshot loader has not read yet. */
     static final long UNREAD = -1;
 
+    /** How much shorter than the node's array a new value may be, if it is to stay in that array. */
+    private static final int MAX_SPARE_BYTES = 32;
+
     final @Nullable Znode parent;
     final String name;
     final long pathHash;
     NodeKind kind;
-    byte @Nullable [] data;
+
+    /** The value in its first {@link #dataLength} bytes. Only {@link #setData} changes it, and no other object may keep it. */
+    byte @Nullable [] array;
+
+    private byte spareBytes;
 
     long czxid;
     long mzxid;
@@ -71,6 +79,35 @@ final class Znode {
         this.pathHash = parent == null ? 0 : Digest.text(parent.pathHash, name);
     }
 
+    /** Returns the value. The next {@link #setData} may overwrite the array, so a caller must copy what it keeps. */
+    byte @Nullable [] data() {
+        return array == null || spareBytes == 0 ? array : Arrays.copyOf(array, dataLength());
+    }
+
+    int dataLength() {
+        return array == null ? 0 : array.length - spareBytes;
+    }
+
+    /**
+     * Copies a value into the node, and reuses the array if the value is about as long as the last ones. The garbage collector has to
+     * track each new array that an old node refers to. In a large state, that costs more than the rest of the write.
+     */
+    void setData(byte @Nullable [] value) {
+        if (value == null) {
+            array = null;
+            return;
+        }
+        if (array == null) {
+            array = value.clone();
+        } else if (array.length < value.length || array.length > value.length + MAX_SPARE_BYTES) {
+            // The length has changed, so it will probably change again.
+            array = Arrays.copyOf(value, value.length + MAX_SPARE_BYTES / 2);
+        } else {
+            System.arraycopy(value, 0, array, 0, value.length);
+        }
+        spareBytes = (byte) (array.length - value.length);
+    }
+
     @Nullable
     Znode child(String path, int start, int end) {
         return children == null ? null : children.find(path, start, end);
@@ -107,11 +144,12 @@ final class Znode {
     }
 
     int sizeInBytes() {
-        return sizeInBytes(kind, isEphemeral() ? pathLength() : 0, name.length(), data, access);
+        return sizeInBytes(kind, isEphemeral() ? pathLength() : 0, name.length(), dataLength(), access);
     }
 
     static int sizeInBytes(NodeKind kind, String path, byte @Nullable [] data, AccessList access) {
-        return sizeInBytes(kind, path.length(), path.length() - path.lastIndexOf('/') - 1, data, access);
+        return sizeInBytes(
+                kind, path.length(), path.length() - path.lastIndexOf('/') - 1, data == null ? 0 : data.length, access);
     }
 
     /** Returns a value as nodes keep it. */
@@ -121,12 +159,11 @@ final class Znode {
 
     /** Returns the estimated heap of a node. The path length counts only for a node that a session owns. */
     @SuppressWarnings("ReferenceEquality")
-    private static int sizeInBytes(
-            NodeKind kind, int pathLength, int nameLength, byte @Nullable [] data, AccessList access) {
+    private static int sizeInBytes(NodeKind kind, int pathLength, int nameLength, int dataLength, AccessList access) {
         int owned = kind == NodeKind.EPHEMERAL ? OWNED_BYTES + pathLength : 0;
         // Almost all nodes have this very list, which takes nothing.
         int permissions = access == AccessList.OPEN ? 0 : access.sizeInBytes();
-        return OVERHEAD_BYTES + owned + nameLength + (data == null ? 0 : data.length) + permissions;
+        return OVERHEAD_BYTES + owned + nameLength + dataLength + permissions;
     }
 
     private int pathLength() {
@@ -168,7 +205,7 @@ final class Znode {
                 aversion,
                 kind == NodeKind.EPHEMERAL ? owner : 0,
                 kind == NodeKind.TTL ? owner : 0,
-                data == null ? 0 : data.length,
+                dataLength(),
                 childCount(),
                 below == null ? 0 : below.sequence,
                 kind);

@@ -86,7 +86,7 @@ final class ZnodeTree {
             throw diverged(path, "exists");
         }
         Znode node = new Znode(parent, path.substring(slash + 1), change.kind());
-        node.data = change.data();
+        node.setData(change.data());
         node.czxid = index;
         node.mzxid = index;
         node.pzxid = index;
@@ -114,10 +114,9 @@ final class ZnodeTree {
     Znode update(long index, long timeMillis, NodeChange.Updated change) {
         Znode node = get(change.path());
         beforeChange(node);
-        byte[] before = node.data;
-        byte[] after = change.data();
-        bytes += (after == null ? 0 : after.length) - (before == null ? 0 : before.length);
-        node.data = after;
+        bytes -= node.dataLength();
+        node.setData(change.data());
+        bytes += node.dataLength();
         node.mzxid = index;
         node.mtime = timeMillis;
         node.version = PendingNode.nextVersion(node.version);

@@ -94,14 +94,17 @@ class SnapshotsTest {
         apply(creation(bytes));
     }
 
+    /** Writes the same node each time, so that the state stays small. */
+    private void overwrite(int bytes) {
+        apply(index == 1 ? creation(bytes) : write(new NodeChange.Updated("/n1", new byte[bytes])));
+    }
+
     private Txn creation(int bytes) {
-        return new Txn.Write(
-                SESSION,
-                index,
-                index - 1,
-                1,
-                List.of(new NodeChange.Created("/n" + index, new byte[bytes], NodeKind.PERSISTENT, 0, false)),
-                Result.Done.INSTANCE);
+        return write(new NodeChange.Created("/n" + index, new byte[bytes], NodeKind.PERSISTENT, 0, false));
+    }
+
+    private Txn write(NodeChange change) {
+        return new Txn.Write(SESSION, index, index - 1, 1, List.of(change), Result.Done.INSTANCE);
     }
 
     /** Lets it do all that is to be done, and returns the indexes of the snapshots so far. */
@@ -117,7 +120,7 @@ class SnapshotsTest {
     void isTakenAfterSoManyRecordsAndTheLogKeepsThoseSinceTheOneBefore() {
         Snapshots snapshots = snapshots(10, Long.MAX_VALUE);
         for (int i = 2; i <= 39; i++) {
-            create(0);
+            overwrite(0);
             taken(snapshots);
         }
         assertThat(taken(snapshots)).containsExactly(10L, 20L, 30L);
@@ -125,20 +128,20 @@ class SnapshotsTest {
     }
 
     @Test
-    void ofALargeStateIsTakenAfterAQuarterAsManyRecordsAsItHasNodes() {
+    void ofALargeStateIsTakenAfterHalfAsManyRecordsAsItHasNodes() {
         Snapshots snapshots = snapshots(10, Long.MAX_VALUE);
         for (int i = 2; i <= 1_000; i++) {
             create(0);
         }
         assertThat(taken(snapshots)).containsExactly(1_000L);
-        for (int i = 1_001; i < 1_300; i++) {
+        for (int i = 1_001; i < 1_900; i++) {
             create(0);
         }
         assertThat(taken(snapshots)).containsExactly(1_000L);
-        for (int i = 1_300; i < 1_400; i++) {
+        for (int i = 1_900; i < 2_100; i++) {
             create(0);
         }
-        assertThat(taken(snapshots)).containsExactly(1_000L, 1_399L);
+        assertThat(taken(snapshots)).containsExactly(1_000L, 2_099L);
     }
 
     /** Receives a snapshot of the present state while another one is being written. */
@@ -179,7 +182,7 @@ class SnapshotsTest {
     void isTakenAfterSoManyBytesEachTime() {
         Snapshots snapshots = snapshots(1_000, 10_000);
         for (int i = 2; i <= 40; i++) {
-            create(1_000);
+            overwrite(1_000);
             taken(snapshots);
         }
         assertThat(taken(snapshots)).containsExactly(11L, 21L, 31L);

@@ -13,8 +13,8 @@ public final class Corruption {
         // The digest has to cover the old value first.
         long unused = state.digest();
         Znode node = Objects.requireNonNull(state.tree.find(key.toString()));
-        byte[] data = Objects.requireNonNull(node.data).clone();
+        byte[] data = Objects.requireNonNull(node.data()).clone();
         data[0] ^= 1;
-        node.data = data;
+        node.setData(data);
     }
 }

@@ -23,8 +23,8 @@ class DigestTest {
         fields.put("version", node -> node.version++);
         fields.put("aversion", node -> node.aversion++);
         fields.put("access", node -> node.access = AccessList.READ_ONLY);
-        fields.put("no value", node -> node.data = null);
-        fields.put("longer value", node -> node.data = new byte[1]);
+        fields.put("no value", node -> node.setData(null));
+        fields.put("longer value", node -> node.setData(new byte[1]));
         fields.put("cversion", node -> node.childrenForChange().cversion++);
         fields.put("sequence", node -> node.childrenForChange().sequence++);
         fields.put("children", node -> node.childrenForChange().count++);
@@ -50,9 +50,11 @@ class DigestTest {
         for (int length = 1; length < 40; length++) {
             for (int i = 0; i < length; i++) {
                 Znode node = node("a");
-                node.data = new byte[length];
+                byte[] data = new byte[length];
+                node.setData(data);
                 long before = Digest.value(node);
-                node.data[i] ^= 1;
+                data[i] ^= 1;
+                node.setData(data);
                 assertThat(Digest.value(node)).isNotEqualTo(before);
             }
         }
@@ -62,8 +64,8 @@ class DigestTest {
     void equalValuesOfDifferentNodesHaveDifferentHashes() {
         Znode a = node("a");
         Znode b = node("b");
-        a.data = new byte[] {1, 2, 3};
-        b.data = new byte[] {1, 2, 3};
+        a.setData(new byte[] {1, 2, 3});
+        b.setData(new byte[] {1, 2, 3});
         assertThat(Digest.value(a)).isNotEqualTo(Digest.value(b));
     }
 
@@ -90,7 +92,7 @@ class DigestTest {
 
     private static Znode node(String name) {
         Znode node = new Znode(new Znode(null, "", NodeKind.PERSISTENT), name, NodeKind.PERSISTENT);
-        node.data = new byte[0];
+        node.setData(new byte[0]);
         return node;
     }
 }
