@@ -41,7 +41,7 @@ public record TicketName(String label, String id, int sequence) {
     /** Checks the forms stated above. */
     public TicketName {
         checkLabel(label);
-        if (!isId(id)) {
+        if (id.length() != ID_DIGITS || !consistsOf('f', id, 0, ID_DIGITS)) {
             throw new IllegalArgumentException("a ticket id has 32 lower-case hexadecimal digits");
         }
     }
@@ -52,21 +52,14 @@ public record TicketName(String label, String id, int sequence) {
      * @throws IllegalArgumentException naming the form
      */
     public static void checkLabel(String label) {
-        if (!isLabel(label)) {
+        if (label.isEmpty() || label.length() > MAX_LABEL || !consistsOf('z', label, 0, label.length())) {
             throw new IllegalArgumentException("a ticket label has 1 to 16 characters out of a-z and 0-9");
         }
     }
 
-    private static boolean isLabel(String text) {
-        return !text.isEmpty() && text.length() <= MAX_LABEL && consistsOfDigitsAndLetters(text, 'z');
-    }
-
-    private static boolean isId(String text) {
-        return text.length() == ID_DIGITS && consistsOfDigitsAndLetters(text, 'f');
-    }
-
-    private static boolean consistsOfDigitsAndLetters(String text, char lastLetter) {
-        for (int i = 0; i < text.length(); i++) {
+    /** Returns whether a part of a text consists of digits and the letters from a to the given one. */
+    private static boolean consistsOf(char lastLetter, String text, int start, int end) {
+        for (int i = start; i < end; i++) {
             char c = text.charAt(i);
             if ((c < '0' || c > '9') && (c < 'a' || c > lastLetter)) {
                 return false;
@@ -77,7 +70,37 @@ public record TicketName(String label, String id, int sequence) {
 
     /** Returns whether a segment has the form of a ticket's name, which only tickets may have. */
     public static boolean isReserved(String segment) {
-        return parse(segment).isPresent();
+        int dash = segment.indexOf('-');
+        int end = dash + 1 + ID_DIGITS;
+        return dash >= 1
+                && dash <= MAX_LABEL
+                && segment.startsWith("-", end)
+                && consistsOf('z', segment, 0, dash)
+                && consistsOf('f', segment, dash + 1, end)
+                && isSequence(segment, end + 1);
+    }
+
+    private static boolean isSequence(String name, int start) {
+        boolean negative = start < name.length() && name.charAt(start) == '-';
+        int digits = negative ? start + 1 : start;
+        int count = name.length() - digits;
+        // The width includes the sign: a negative number has nine digits unless it needs ten.
+        if (count != SEQUENCE_CHARACTERS && !(negative && count == SEQUENCE_CHARACTERS - 1)) {
+            return false;
+        }
+        long sequence = 0;
+        for (int i = digits; i < name.length(); i++) {
+            char c = name.charAt(i);
+            if (c < '0' || c > '9') {
+                return false;
+            }
+            sequence = sequence * 10 + c - '0';
+        }
+        if (!negative) {
+            return sequence <= Integer.MAX_VALUE;
+        }
+        long least = count == SEQUENCE_CHARACTERS ? 1_000_000_000 : 1;
+        return sequence >= least && sequence <= -(long) Integer.MIN_VALUE;
     }
 
     /**
@@ -101,23 +124,15 @@ public record TicketName(String label, String id, int sequence) {
 
     /** Reads a segment; empty if it is no ticket's name. */
     public static Optional<TicketName> parse(String segment) {
-        // A waiter reads all names of its queue twice for each grant, so a regular expression would be too slow.
-        int idStart = segment.indexOf('-') + 1;
-        int idEnd = idStart + ID_DIGITS;
-        if (idStart == 0 || !segment.startsWith("-", idEnd)) {
+        if (!isReserved(segment)) {
             return Optional.empty();
         }
-        String label = segment.substring(0, idStart - 1);
-        String id = segment.substring(idStart, idEnd);
-        String digits = segment.substring(idEnd + 1);
-        try {
-            int sequence = Integer.parseInt(digits);
-            // Each number has one spelling.
-            boolean isName = isLabel(label) && isId(id) && digits.equals(padded(sequence));
-            return isName ? Optional.of(new TicketName(label, id, sequence)) : Optional.empty();
-        } catch (NumberFormatException e) {
-            return Optional.empty();
-        }
+        int dash = segment.indexOf('-');
+        int end = dash + 1 + ID_DIGITS;
+        return Optional.of(new TicketName(
+                segment.substring(0, dash),
+                segment.substring(dash + 1, end),
+                Integer.parseInt(segment.substring(end + 1))));
     }
 
     /**
@@ -126,14 +141,10 @@ public record TicketName(String label, String id, int sequence) {
      */
     @Override
     public String toString() {
-        return label + "-" + id + "-" + padded(sequence);
-    }
-
-    private static String padded(int sequence) {
         // Names are compared with keys all the time, and a formatter would cost more than the comparison.
         String sign = sequence < 0 ? "-" : "";
         String digits = Long.toString(Math.abs((long) sequence));
         int zeros = Math.max(0, SEQUENCE_CHARACTERS - sign.length() - digits.length());
-        return sign + "0".repeat(zeros) + digits;
+        return label + "-" + id + "-" + sign + "0".repeat(zeros) + digits;
     }
 }

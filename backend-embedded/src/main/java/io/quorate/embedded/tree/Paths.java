@@ -14,8 +14,6 @@ final class Paths {
     /** The name below the root that no {@link Key} can have, although there may be such a node. */
     static final String RESERVED = "quorate";
 
-    private static final int TICKET_ID = 32;
-    private static final int MAX_LABEL = 16;
     private static final int SEQUENCE = 10;
     private static final char[] ZEROS = "0".repeat(SEQUENCE).toCharArray();
 
@@ -100,51 +98,5 @@ final class Paths {
     /** Returns the name of a ticket: {@code label-id-sequence}. */
     static String ticket(String label, String id, int sequence) {
         return label + '-' + id + '-' + sequence(sequence);
-    }
-
-    static boolean isTicket(String name) {
-        int dash = name.indexOf('-');
-        int end = dash + 1 + TICKET_ID;
-        return dash >= 1
-                && dash <= MAX_LABEL
-                && name.length() > end
-                && name.charAt(end) == '-'
-                && consistsOf('z', name, 0, dash)
-                && consistsOf('f', name, dash + 1, end)
-                && isSequence(name, end + 1);
-    }
-
-    /** Returns whether a part of a name consists of digits and the letters from a to the given one. */
-    private static boolean consistsOf(char lastLetter, String name, int start, int end) {
-        for (int i = start; i < end; i++) {
-            char c = name.charAt(i);
-            if ((c < 'a' || c > lastLetter) && (c < '0' || c > '9')) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private static boolean isSequence(String name, int start) {
-        boolean negative = start < name.length() && name.charAt(start) == '-';
-        int digits = negative ? start + 1 : start;
-        int count = name.length() - digits;
-        // The width includes the sign: a negative number has nine digits unless it needs ten.
-        if (count != SEQUENCE && !(negative && count == SEQUENCE - 1)) {
-            return false;
-        }
-        long sequence = 0;
-        for (int i = digits; i < name.length(); i++) {
-            char c = name.charAt(i);
-            if (c < '0' || c > '9') {
-                return false;
-            }
-            sequence = sequence * 10 + c - '0';
-        }
-        if (!negative) {
-            return sequence <= Integer.MAX_VALUE;
-        }
-        long least = count == SEQUENCE ? 1_000_000_000 : 1;
-        return sequence >= least && sequence <= -(long) Integer.MIN_VALUE;
     }
 }

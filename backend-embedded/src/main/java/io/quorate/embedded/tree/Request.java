@@ -223,7 +223,7 @@ public sealed interface Request {
 
         /** Checks that the key is valid for a ticket. */
         public Dequeue {
-            if (!Paths.isTicket(ticket.name())) {
+            if (!TicketName.isReserved(ticket.name())) {
                 throw new IllegalArgumentException(printable(ticket + " is not the key of a ticket"));
             }
         }

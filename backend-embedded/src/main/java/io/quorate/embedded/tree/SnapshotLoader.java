@@ -161,7 +161,7 @@ public final class SnapshotLoader {
             node.childrenForChange().cversion = cversion;
             node.childrenForChange().sequence = sequence;
         }
-        node.setData(input.data());
+        node.array = input.data();
         if ((kind & SnapshotWriter.RESTRICTED) != 0) {
             node.access = AccessList.readRestricted(input);
             node.shareAccess();

@@ -280,7 +280,7 @@ public final class StateMachine {
 
     /** Returns the first ticket in the queue of another one, which may have left; empty if that is no ticket. */
     public Optional<QueueEntry> firstBeside(Key ticket) {
-        if (!Paths.isTicket(ticket.name())) {
+        if (!TicketName.isReserved(ticket.name())) {
             return Optional.empty();
         }
         Key queue = ticket.parent().orElseThrow();
@@ -295,7 +295,7 @@ public final class StateMachine {
     /** Returns the place of a child, or {@code null} if that is no ticket. */
     private static @Nullable QueueEntry place(Key queue, Znode child) {
         // The node caches its place because every later ticket of the queue asks for it.
-        if (child.place == null && child.isEphemeral() && Paths.isTicket(child.name)) {
+        if (child.place == null && child.isEphemeral() && TicketName.isReserved(child.name)) {
             Key ticket = key(queue, child);
             child.place = ticket == null ? null : place(ticket);
         }
@@ -304,11 +304,7 @@ public final class StateMachine {
 
     /** Returns the place of a ticket in its queue. */
     public static QueueEntry place(Key ticket) {
-        String name = ticket.name();
-        int id = name.indexOf('-') + 1;
-        TicketName parts = new TicketName(
-                name.substring(0, id - 1), name.substring(id, id + 32), Integer.parseInt(name.substring(id + 33)));
-        return new QueueEntry(ticket, parts);
+        return new QueueEntry(ticket, TicketName.parse(ticket.name()).orElseThrow());
     }
 
     private static Entry entry(Key key, Znode node) {

@@ -1,5 +1,6 @@
 package io.quorate.embedded.tree;
 
+import io.quorate.spi.TicketName;
 import io.quorate.spi.Watch;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -110,7 +111,7 @@ public final class WatchRegistry {
             }
         }
         if (!Paths.isRoot(path)) {
-            if (!queues.isEmpty() && Paths.isTicket(Paths.name(path))) {
+            if (!queues.isEmpty() && TicketName.isReserved(Paths.name(path))) {
                 note(Paths.parent(path), queues, change);
             }
             note(path, subtrees, change);

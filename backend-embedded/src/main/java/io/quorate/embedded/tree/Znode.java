@@ -36,7 +36,7 @@ final class Znode {
     final long pathHash;
     NodeKind kind;
 
-    /** The value in its first {@link #dataLength} bytes. Only {@link #setData} changes it, and no other object may keep it. */
+    /** The value in its first {@link #dataLength} bytes. {@link #setData} overwrites it, so no other object may keep it. */
     byte @Nullable [] array;
 
     private byte spareBytes;
@@ -90,7 +90,7 @@ final class Znode {
 
     /**
      * Copies a value into the node, and reuses the array if the value is about as long as the last ones. The garbage collector has to
-     * track each new array that an old node refers to. In a large state, that costs more than the rest of the write.
+     * track each new array that an old node refers to. In a large state, that would take about a quarter of the processor time.
      */
     void setData(byte @Nullable [] value) {
         if (value == null) {

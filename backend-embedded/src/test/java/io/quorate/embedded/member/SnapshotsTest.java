@@ -134,14 +134,14 @@ class SnapshotsTest {
             create(0);
         }
         assertThat(taken(snapshots)).containsExactly(1_000L);
-        for (int i = 1_001; i < 1_900; i++) {
+        for (int i = 1_001; i < 1_950; i++) {
             create(0);
         }
         assertThat(taken(snapshots)).containsExactly(1_000L);
-        for (int i = 1_900; i < 2_100; i++) {
+        for (int i = 1_950; i < 2_050; i++) {
             create(0);
         }
-        assertThat(taken(snapshots)).containsExactly(1_000L, 2_099L);
+        assertThat(taken(snapshots)).containsExactly(1_000L, 2_049L);
     }
 
     /** Receives a snapshot of the present state while another one is being written. */

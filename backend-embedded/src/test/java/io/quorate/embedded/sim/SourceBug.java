@@ -239,7 +239,7 @@ enum SourceBug {
             Source.VALIDATOR,
             "draft.undo(); write = new Txn.Write(session.id, operation, acknowledged, nowMillis, List.of(), result);",
             "List<NodeChange> kept = draft.changes.stream()"
-                    + ".allMatch(change -> Paths.isTicket(Paths.name(change.path())))"
+                    + ".allMatch(change -> io.quorate.spi.TicketName.isReserved(Paths.name(change.path())))"
                     + " ? List.copyOf(draft.changes) : List.of(); draft.undo();"
                     + " write = new Txn.Write(session.id, operation, acknowledged, nowMillis, kept, result);"),
     /** The leader remembers the changes of a failed commit. */

@@ -31,7 +31,7 @@ class PathsTest {
         for (int sequence : SEQUENCES) {
             String name = Paths.ticket("write", Fixture.ID, sequence);
             assertThat(name).isEqualTo(new TicketName("write", Fixture.ID, sequence).toString());
-            assertThat(Paths.isTicket(name)).isTrue();
+            assertThat(TicketName.isReserved(name)).isTrue();
         }
     }
 
@@ -54,7 +54,7 @@ class PathsTest {
             "abcdefghijklmnopq-" + id + "-0000000000"
         };
         for (String name : names) {
-            assertThat(Paths.isTicket(name)).as(name).isFalse();
+            assertThat(TicketName.isReserved(name)).as(name).isFalse();
             assertThat(TicketName.parse(name)).as(name).isEmpty();
         }
     }

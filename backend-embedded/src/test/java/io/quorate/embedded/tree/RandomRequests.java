@@ -5,6 +5,7 @@ import io.quorate.Commit;
 import io.quorate.Guard;
 import io.quorate.Key;
 import io.quorate.Op;
+import io.quorate.spi.TicketName;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -170,7 +171,7 @@ final class RandomRequests {
 
     private Key ticket(Twin twin) {
         List<String> tickets = twin.nodes.keySet().stream()
-                .filter(path -> Paths.isTicket(Paths.name(path)))
+                .filter(path -> TicketName.isReserved(Paths.name(path)))
                 .toList();
         return tickets.isEmpty() || random.nextInt(5) == 0
                 ? queue().child(Paths.ticket(label(), id(), random.nextInt(3)))
