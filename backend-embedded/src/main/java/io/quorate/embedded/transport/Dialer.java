@@ -122,17 +122,24 @@ final class Dialer {
         try {
             PeerSecurity.Secured secured = settings.security().secure(socket, false);
             Handshake.Established established = greet(secured, member, Handshake.Purpose.JOIN);
-            if (!pending.remove(socket)) {
-                throw new SocketTimeoutException("member " + member + " took too long for the handshake");
-            }
-            socket.setSoTimeout((int) Math.max(1, settings.silence().toMillis()));
+            endHandshake(socket, member);
             used = owner.connected(established, socket, secured.socket());
             return used;
+        } catch (IOException e) {
+            endHandshake(socket, member);
+            throw e;
         } finally {
             pending.remove(socket);
             if (!used) {
                 PendingHandshakes.close(socket);
             }
+        }
+    }
+
+    /** Ends the time limit of a handshake, and throws if it has already closed the socket. */
+    private void endHandshake(Socket socket, int member) throws SocketTimeoutException {
+        if (!pending.remove(socket)) {
+            throw new SocketTimeoutException("member " + member + " took too long for the handshake");
         }
     }
 
@@ -155,6 +162,9 @@ final class Dialer {
         try {
             return greet(settings.security().secure(socket, false), member, Handshake.Purpose.PROBE)
                     .standing();
+        } catch (IOException e) {
+            endHandshake(socket, member);
+            throw e;
         } finally {
             pending.remove(socket);
             PendingHandshakes.close(socket);
@@ -164,6 +174,8 @@ final class Dialer {
     /** Lets a member carry out a command, and returns its answer. Blocks until then. */
     String ask(int member, String command, Duration timeout) throws IOException {
         try (Socket socket = connect(member)) {
+            // The caller may have no open port, whose thread would end the handshake.
+            socket.setSoTimeout((int) TcpSettings.HANDSHAKE_LIMIT.toMillis());
             Handshake.Established established =
                     greet(settings.security().secure(socket, false), member, Handshake.Purpose.CHANGE);
             established.writer().write(Handshake.COMMAND, command.getBytes(StandardCharsets.UTF_8));
@@ -213,10 +225,10 @@ final class Dialer {
         throw failure;
     }
 
+    /** Sets the options of a new socket. It gets no time-out, see {@link PendingHandshakes} and {@link TcpLink#closeIfSilent}. */
     static void prepare(Socket socket) throws IOException {
         socket.setTcpNoDelay(true);
         socket.setKeepAlive(true);
-        socket.setSoTimeout((int) TcpSettings.HANDSHAKE_LIMIT.toMillis());
     }
 
     static OutputStream buffered(Socket socket) throws IOException {

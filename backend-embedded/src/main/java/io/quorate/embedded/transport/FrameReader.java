@@ -40,6 +40,9 @@ final class FrameReader {
     /** The fields that the frames leave out, but not their checksums; empty during the handshake. */
     private byte[] omitted = {};
 
+    /** Counts the beginnings and the ends of reads from the input, so it is odd during a read. */
+    private volatile long reads;
+
     FrameReader(InputStream input, UUID cluster) {
         this.input = input;
         this.cluster = cluster;
@@ -119,8 +122,8 @@ final class FrameReader {
         int arrived = end - start;
         System.arraycopy(buffer, start, bytes, 0, arrived);
         start = end;
-        if (input.readNBytes(bytes, arrived, length - arrived) < length - arrived) {
-            throw endOfInput();
+        while (arrived < length) {
+            arrived += receive(bytes, arrived);
         }
         return ByteBuffer.wrap(bytes);
     }
@@ -134,16 +137,26 @@ final class FrameReader {
         end -= start;
         start = 0;
         while (end < length) {
-            int count = input.read(buffer, end, BUFFER_BYTES - end);
-            if (count < 0) {
-                throw endOfInput();
-            }
-            end += count;
+            end += receive(buffer, end);
         }
     }
 
-    private static EOFException endOfInput() {
-        return new EOFException("the other end has closed the connection");
+    /** Waits for some bytes, and returns their number. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only one thread reads.
+    private int receive(byte[] into, int offset) throws IOException {
+        reads++;
+        int count = input.read(into, offset, into.length - offset);
+        reads++;
+        if (count < 0) {
+            throw new EOFException("the other end has closed the connection");
+        }
+        return count;
+    }
+
+    /** Returns a number that identifies the read that waits for bytes now, or 0 if none does. Any thread may call this. */
+    long waitingRead() {
+        long count = reads;
+        return count % 2 == 1 ? count : 0;
     }
 
     private Frame parse(ByteBuffer bytes) throws FrameException {

@@ -39,6 +39,10 @@ final class TcpLink {
     // Confined to the thread that reads.
     private boolean promisedHelp;
 
+    // Confined to the thread that calls closeIfSilent.
+    private long waitingRead;
+    private long silentNanos;
+
     /** Creates a connection without starting its threads. The raw socket, without TLS, can be closed without blocking. */
     TcpLink(
             TcpTransport transport,
@@ -126,6 +130,22 @@ final class TcpLink {
     /** Ends the connection if it was closed some time ago and the other end has not read the last messages. */
     void abortIfStuck() {
         if (writer.isStuck()) {
+            closeSocket();
+        }
+    }
+
+    /**
+     * Ends the connection if one read has waited for longer than the allowed silence. A time-out of the socket would
+     * cost two more system calls for each message, and would take a pause of this process for silence.
+     *
+     * @param nanos the time since the last call, without pauses of this process
+     */
+    void closeIfSilent(long nanos) {
+        long read = established.reader().waitingRead();
+        silentNanos = read != 0 && read == waitingRead ? silentNanos + nanos : 0;
+        waitingRead = read;
+        if (silentNanos > settings.silence().toNanos()) {
+            log.debug("member {} closed the {}: the peer is silent", settings.member(), this);
             closeSocket();
         }
     }

@@ -61,6 +61,7 @@ public final class TcpNetwork implements Network, Closeable {
     private volatile Optional<String> certificates = Optional.empty();
     private long nextCertificateCheck;
     private long nextNameCheck;
+    private long lastSweep;
     private volatile @Nullable TcpTransport transport;
     /** The transports of earlier runs that are still sending their last messages. */
     private final Set<TcpTransport> leaving = ConcurrentHashMap.newKeySet();
@@ -85,6 +86,7 @@ public final class TcpNetwork implements Network, Closeable {
         this.dialer = new Dialer(settings, handshake, reasons, rate::trust);
         this.nextCertificateCheck = settings.now();
         this.nextNameCheck = settings.now();
+        this.lastSweep = settings.now();
         this.lastWarning = new AtomicLong(settings.now() - TimeUnit.DAYS.toNanos(1));
     }
 
@@ -194,6 +196,7 @@ public final class TcpNetwork implements Network, Closeable {
             pending.expire(settings.now());
             greeted.expire(settings.now());
             dialer.pending.expire(settings.now());
+            closeSilent();
             leaving.forEach(TcpTransport::reconnect);
             leaving.removeIf(TcpTransport::hasLeft);
             startDialling();
@@ -209,6 +212,17 @@ public final class TcpNetwork implements Network, Closeable {
             }
         } catch (RuntimeException | Error e) {
             onAcceptFailure(e);
+        }
+    }
+
+    /** Ends silent connections. If this thread comes late, the process may have been paused, and the delay does not count. */
+    private void closeSilent() {
+        long now = settings.now();
+        long nanos = Math.min(now - lastSweep, TimeUnit.MILLISECONDS.toNanos(2 * SWEEP_MILLIS));
+        lastSweep = now;
+        TcpTransport present = transport;
+        if (present != null) {
+            present.closeSilent(nanos);
         }
     }
 
@@ -301,7 +315,8 @@ public final class TcpNetwork implements Network, Closeable {
                 used = established != null && use(established, socket, secured.socket());
             }
         } catch (IOException e) {
-            reportRefused(socket, e);
+            boolean expired = socket.isClosed() && !pending.remove(socket) && !greeted.remove(socket);
+            reportRefused(socket, expired ? new SocketTimeoutException("the handshake took too long") : e);
         } catch (RuntimeException | Error e) {
             log.error("member {} closed a connection after an error", settings.member(), e);
         } finally {
@@ -366,7 +381,6 @@ public final class TcpNetwork implements Network, Closeable {
         if (!greeted.remove(socket) || present == null) {
             return false;
         }
-        socket.setSoTimeout((int) Math.max(1, settings.silence().toMillis()));
         rate.trust(socket.getInetAddress());
         reasons.isCleared(established.peer().sender());
         return present.connected(established, socket, secured);

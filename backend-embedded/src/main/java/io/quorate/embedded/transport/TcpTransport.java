@@ -37,6 +37,9 @@ final class TcpTransport implements Transport {
     private final Set<TcpLink> gathered = new HashSet<>();
     private boolean gathering;
 
+    /** The connection of the last request. A client waits at its other end, so the member writes to it first. */
+    private @Nullable TcpLink asking;
+
     /** The connections that the member knows as open. */
     private final Map<Integer, TcpLink> byMember = new HashMap<>();
     /** The members to which a thread connects. */
@@ -76,6 +79,9 @@ final class TcpTransport implements Transport {
             if (!next.link().closedHere) {
                 if (next.arrival() instanceof Arrival.Disconnected) {
                     byId.remove(next.link().id);
+                } else if (next.arrival() instanceof Arrival.Received received
+                        && received.message() instanceof PeerMessage.Submit) {
+                    asking = next.link();
                 }
                 return next.arrival();
             }
@@ -103,6 +109,9 @@ final class TcpTransport implements Transport {
     public void flush() {
         gathering = false;
         if (!gathered.isEmpty()) {
+            if (asking != null && gathered.remove(asking)) {
+                asking.writer.flush();
+            }
             gathered.forEach(link -> link.writer.flush());
             gathered.clear();
         }
@@ -155,6 +164,11 @@ final class TcpTransport implements Transport {
     /** Immediately ends all connections that {@link #shutdown} has closed. */
     void abort() {
         unfinished.forEach(TcpLink::abort);
+    }
+
+    /** Ends the connections whose other end is {@linkplain TcpLink#closeIfSilent silent}. Only one thread may call this. */
+    void closeSilent(long nanos) {
+        unfinished.forEach(link -> link.closeIfSilent(nanos));
     }
 
     long pendingBytes() {

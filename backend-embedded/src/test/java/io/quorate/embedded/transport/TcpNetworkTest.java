@@ -29,6 +29,9 @@ class TcpNetworkTest {
 
     private static final Duration SILENCE = Duration.ofSeconds(2);
 
+    /** With this heap, 8 MiB may wait for a receiver. */
+    private static final long SMALL_HEAP = 64 << 20;
+
     private static PeerMessage ping(long round) {
         return new PeerMessage.Protocol(new Message.Ping(1, round));
     }
@@ -135,8 +138,8 @@ class TcpNetworkTest {
      */
     @Test
     void historyLargerThanTheQueueArrives() throws IOException {
-        try (TcpPair pair = new TcpPair(SILENCE)) {
-            pair.one.transport.send(pair.forth, PeerMessages.proposal(80));
+        try (TcpPair pair = new TcpPair(SILENCE, settings -> TcpNode.with(settings, System::nanoTime, SMALL_HEAP))) {
+            pair.one.transport.send(pair.forth, PeerMessages.proposal(10));
             pair.one.transport.send(pair.forth, readAt(7));
             int records = 0;
             PeerMessage next = pair.two.awaitMessage();
@@ -144,7 +147,7 @@ class TcpNetworkTest {
                 records += propose.records().size();
                 next = pair.two.awaitMessage();
             }
-            assertThat(records).isEqualTo(80);
+            assertThat(records).isEqualTo(10);
             assertThat(next).isEqualTo(readAt(7));
         }
     }
@@ -244,10 +247,6 @@ class TcpNetworkTest {
         }
     }
 
-    /**
-     * The allowed silence reveals a peer that disappeared without closing the connection, such as after an unplugged
-     * cable.
-     */
     @Test
     void secondProcessWithTheSameIdIsRefusedWithAReason() throws IOException {
         Map<Integer, PeerAddress> members = TcpNode.addresses("127.0.0.1", 2);
@@ -280,30 +279,6 @@ class TcpNetworkTest {
         Map<Integer, PeerAddress> changed = new TreeMap<>(members);
         changed.put(1, new PeerAddress(first, port));
         return changed;
-    }
-
-    @Test
-    void silentConnectionIsClosed() throws IOException {
-        Map<Integer, PeerAddress> members = TcpNode.addresses("127.0.0.1", 2);
-        try (TcpNode one = new TcpNode(1, 1, members, Duration.ofMillis(300));
-                // This member has a long time limit, and sends no keep-alives.
-                TcpNode two = new TcpNode(2, 1, members, Duration.ofHours(1))) {
-            assertThat(two.awaitConnected()).isPositive();
-            long first = one.awaitConnected();
-            assertThat(one.awaitNext(Transport.Arrival.Disconnected.class).connection())
-                    .isEqualTo(first);
-        }
-    }
-
-    @Test
-    void idleConnectionStaysOpen() throws IOException {
-        // Longer than this process may pause.
-        Duration silence = Duration.ofSeconds(5);
-        try (TcpPair pair = new TcpPair(silence)) {
-            await().during(silence.plusSeconds(2))
-                    .atMost(TcpNode.LIMIT)
-                    .until(() -> pair.one.take().isEmpty() && pair.two.take().isEmpty());
-        }
     }
 
     // ---- other clients

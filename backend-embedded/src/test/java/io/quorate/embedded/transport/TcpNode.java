@@ -17,6 +17,7 @@ import java.util.UUID;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /** A member's port without a member. The test receives the messages when it needs them. */
 final class TcpNode implements AutoCloseable {
@@ -66,6 +67,24 @@ final class TcpNode implements AutoCloseable {
                 driving,
                 4L << 30,
                 command -> command);
+    }
+
+    /** Returns settings with another clock and heap. */
+    static TcpSettings with(TcpSettings settings, LongSupplier clock, long heapBytes) {
+        return new TcpSettings(
+                settings.cluster(),
+                settings.member(),
+                settings.incarnation(),
+                settings.bind(),
+                settings.members(),
+                settings.security(),
+                settings.silence(),
+                settings.standing(),
+                settings.random(),
+                clock,
+                settings.driving(),
+                heapBytes,
+                settings.commands());
     }
 
     /** Returns a book with some members at addresses that nobody uses. */

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 
 /** The connected ports of the two members of a cluster. */
 final class TcpPair implements AutoCloseable {
@@ -19,12 +20,16 @@ final class TcpPair implements AutoCloseable {
     final long back;
 
     TcpPair(Duration silence) throws IOException {
+        this(silence, UnaryOperator.identity());
+    }
+
+    TcpPair(Duration silence, UnaryOperator<TcpSettings> change) throws IOException {
         members = TcpNode.addresses("127.0.0.1", 2);
-        one = new TcpNode(1, 1, members, silence);
+        one = new TcpNode(change.apply(TcpNode.settings(1, 1, members, silence)), TransportThreads::plain);
         TcpNode other = null;
         boolean connected = false;
         try {
-            other = new TcpNode(2, 1, members, silence);
+            other = new TcpNode(change.apply(TcpNode.settings(2, 1, members, silence)), TransportThreads::plain);
             forth = one.awaitConnected();
             back = other.awaitConnected();
             two = other;
