@@ -8,6 +8,8 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A client in a follower's process sends a request to the leader. The leader proposes it to both followers, and tells both that it is committed
  * once two members have it. A process that reads several messages at once answers them with one write. With a {@link BareLog}, a member has a
- * proposal only when it has forced it.
+ * proposal only when it has forced it. Then the leader also acknowledges its own copy, as Quorate's does, and a follower with both copies needs no commit.
  */
 final class BareMessages implements Service, Client {
 
@@ -54,7 +56,7 @@ final class BareMessages implements Service, Client {
                     .start();
             int unused = peer.getInputStream().read();
         }
-        toLeader = follow(port, logs, client -> committed[client].release());
+        toLeader = new Follower(port, logs, client -> committed[client].release()).toLeader;
     }
 
     /** Runs the leader or a follower without clients. The arguments are the role, the leader's port, and whether it has a log. */
@@ -65,7 +67,7 @@ final class BareMessages implements Service, Client {
             ServerSocket listening = new ServerSocket(port, FOLLOWERS, InetAddress.getLoopbackAddress());
             Processes.inBackground(() -> new Leader(listening, logs).start());
         } else {
-            OutputStream unused = follow(port, logs, client -> {});
+            Follower unused = new Follower(port, logs, client -> {});
         }
         Processes.awaitParent();
     }
@@ -76,6 +78,9 @@ final class BareMessages implements Service, Client {
 
         /** The number of proposals that each member has. The leader is the last one, and has all of them unless it keeps a log. */
         private final long[] copies = new long[FOLLOWERS + 1];
+
+        private long acknowledged;
+        private long committed;
 
         Leader(ServerSocket listening, boolean logs) throws IOException {
             // The follower with the clients connects last, and gets each message first.
@@ -95,62 +100,106 @@ final class BareMessages implements Service, Client {
         }
 
         private synchronized void handle(int member, List<byte[]> messages) throws IOException {
-            ByteArrayOutputStream answers = new ByteArrayOutputStream();
+            ByteArrayOutputStream proposed = new ByteArrayOutputStream();
             List<byte[]> proposals = new ArrayList<>();
             for (byte[] message : messages) {
                 if (message[0] == REQUEST) {
-                    add(PROPOSAL, message, answers);
+                    add(PROPOSAL, message, proposed);
                     proposals.add(message);
-                } else if (isSecondCopy(++copies[member])) {
-                    add(COMMIT, message, answers);
+                } else {
+                    copies[member] = member == FOLLOWERS ? copies[member] + 1 : countIn(message);
                 }
             }
             if (log != null && !proposals.isEmpty()) {
                 log.append(proposals);
             }
-            if (answers.size() > 0) {
-                for (Socket follower : followers) {
-                    answers.writeTo(follower.getOutputStream());
+            long[] sorted = copies.clone();
+            Arrays.sort(sorted);
+            long before = committed;
+            committed = sorted[1];
+            if (member == FOLLOWERS && copies[member] > committed) {
+                acknowledged = copies[member];
+                add(ACKNOWLEDGEMENT, counting(acknowledged), proposed);
+            }
+            for (int i = 0; i < FOLLOWERS; i++) {
+                ByteArrayOutputStream answers = new ByteArrayOutputStream();
+                proposed.writeTo(answers);
+                if (committed > before && Math.min(acknowledged, copies[i]) < committed) {
+                    add(COMMIT, counting(committed), answers);
+                }
+                if (answers.size() > 0) {
+                    answers.writeTo(followers[i].getOutputStream());
                 }
             }
-        }
-
-        private boolean isSecondCopy(long proposal) {
-            int members = 0;
-            for (long count : copies) {
-                members += count >= proposal ? 1 : 0;
-            }
-            return members == 2;
         }
     }
 
     /** Acknowledges what the leader proposes, and reports what is committed by its client's number. */
-    private static OutputStream follow(int port, boolean logs, IntConsumer committed) throws IOException {
-        Socket leader = new Socket(InetAddress.getLoopbackAddress(), port);
-        leader.setTcpNoDelay(true);
-        BareLog log = logs ? new BareLog(durable -> acknowledge(durable, leader)) : null;
-        Processes.inBackground(() -> read(leader, messages -> {
+    private static final class Follower {
+        private final OutputStream toLeader;
+        private final IntConsumer onCommit;
+        private final @Nullable BareLog log;
+        private final ArrayDeque<byte[]> uncommitted = new ArrayDeque<>();
+
+        // Numbers of proposals.
+        private long copies;
+        private long leadersCopies;
+        private long committed;
+
+        Follower(int port, boolean logs, IntConsumer onCommit) throws IOException {
+            Socket leader = new Socket(InetAddress.getLoopbackAddress(), port);
+            leader.setTcpNoDelay(true);
+            this.toLeader = leader.getOutputStream();
+            this.onCommit = onCommit;
+            this.log = logs ? new BareLog(this::acknowledge) : null;
+            Processes.inBackground(() -> read(leader, this::handle));
+        }
+
+        private synchronized void handle(List<byte[]> messages) throws IOException {
             List<byte[]> proposals = new ArrayList<>();
             for (byte[] message : messages) {
                 if (message[0] == PROPOSAL) {
                     proposals.add(message);
+                    uncommitted.add(message);
+                } else if (message[0] == COMMIT) {
+                    commit(countIn(message));
                 } else {
-                    committed.accept(message[1]);
+                    leadersCopies = countIn(message);
+                    commit(Math.min(copies, leadersCopies));
                 }
             }
             if (!proposals.isEmpty() && log != null) {
                 log.append(proposals);
             } else if (!proposals.isEmpty()) {
-                acknowledge(proposals, leader);
+                acknowledge(proposals);
             }
-        }));
-        return leader.getOutputStream();
+        }
+
+        private void acknowledge(List<byte[]> proposals) throws IOException {
+            byte[] answer;
+            synchronized (this) {
+                copies += proposals.size();
+                commit(Math.min(copies, leadersCopies));
+                answer = counting(copies);
+            }
+            answer[0] = ACKNOWLEDGEMENT;
+            toLeader.write(answer);
+        }
+
+        private void commit(long count) {
+            for (; committed < count; committed++) {
+                onCommit.accept(uncommitted.remove()[1]);
+            }
+        }
     }
 
-    private static void acknowledge(List<byte[]> proposals, Socket leader) throws IOException {
-        ByteArrayOutputStream answers = new ByteArrayOutputStream();
-        proposals.forEach(proposal -> add(ACKNOWLEDGEMENT, proposal, answers));
-        answers.writeTo(leader.getOutputStream());
+    /** Returns a message that refers to the first so many proposals. */
+    private static byte[] counting(long proposals) {
+        return ByteBuffer.allocate(VALUE_SIZE).putLong(Long.BYTES, proposals).array();
+    }
+
+    private static long countIn(byte[] message) {
+        return ByteBuffer.wrap(message).getLong(Long.BYTES);
     }
 
     /** Reads messages until the connection ends. */

@@ -42,9 +42,9 @@ record Section(String title, String note, int warmUpSeconds, List<Subject> subje
                     EnumSet.range(Row.LOCK_1, Row.WRITES)),
             new Section(
                     "Three members over TCP, without a disk",
-                    "Quorate writes its log to a RAM disk, and Hazelcast keeps everything in memory. *Bare messages* are the floor of both protocols: three processes that"
+                    "Quorate writes its log to a RAM disk, and Hazelcast keeps everything in memory. *Bare messages* are the floor of ZAB and Raft: three processes that"
                             + " exchange the messages of one write for each cycle, and do nothing else. *With a log*, each also has a thread that"
-                            + " forces the messages to the RAM disk. A hand-over needs at least one write, too.",
+                            + " forces the messages to the RAM disk, and they exchange the same messages as Quorate's members. A hand-over needs at least one write, too.",
                     120,
                     List.of(QUORATE_NO_DISK, HAZELCAST, BARE_MESSAGES, BARE_LOG),
                     EnumSet.range(Row.LOCK_1, Row.WRITES)),

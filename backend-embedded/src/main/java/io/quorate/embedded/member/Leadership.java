@@ -245,7 +245,7 @@ final class Leadership {
             }
         }
         serving.answer(
-                connection, new PeerMessage.ReadAt(ask.id(), member.peer().commitIndex()));
+                connection, new PeerMessage.ReadAt(ask.id(), member.peer().readIndex()));
         return new Addressed<>(connection, new PeerMessage.RoundConfirmed(ask.id(), gone));
     }
 

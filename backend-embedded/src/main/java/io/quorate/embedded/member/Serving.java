@@ -307,7 +307,7 @@ public final class Serving {
     }
 
     /**
-     * Asks the leader for its commit index, and a quorum whether it leads. Neither callback runs if the member stops serving before.
+     * Asks the leader for its read index, and a quorum whether it leads. Neither callback runs if the member stops serving before.
      *
      * @param session the session that gives a sign of life with it, 0 if none; if it has ended, nothing is confirmed
      * @param reader gets the index that a read must show
@@ -324,8 +324,8 @@ public final class Serving {
         round.participants().add(new Participant(session, reader, confirmed));
     }
 
-    /** Asks for the leader's commit index, which {@code reply} gets once a quorum has confirmed that it leads. */
-    public void confirmCommitIndex(LongConsumer reply) {
+    /** Asks for the leader's read index, which {@code reply} gets once a quorum has confirmed that it leads. */
+    public void confirmReadIndex(LongConsumer reply) {
         long[] index = new long[1];
         joinRound(0, at -> index[0] = at, () -> reply.accept(index[0]));
     }

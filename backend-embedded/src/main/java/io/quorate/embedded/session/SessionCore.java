@@ -34,7 +34,7 @@ final class SessionCore {
 
     boolean ended;
     private boolean waits;
-    private boolean asksForCommitIndex;
+    private boolean asksForReadIndex;
     private boolean closedPublished;
     private boolean mayClose;
 
@@ -115,16 +115,16 @@ final class SessionCore {
     }
 
     private void askWhetherStale() {
-        Member member = asksForCommitIndex ? null : frontEnd.servingMember(0);
+        Member member = asksForReadIndex ? null : frontEnd.servingMember(0);
         if (member == null) {
             return;
         }
-        asksForCommitIndex = true;
+        asksForReadIndex = true;
         // If the answer is lost, the session asks again.
-        frontEnd.after(LOST_LINK_DELAY, () -> asksForCommitIndex = false);
+        frontEnd.after(LOST_LINK_DELAY, () -> asksForReadIndex = false);
         // The session may attach and see more before the answer arrives. The answer says nothing about that.
         long seen = link.seen;
-        member.requireServing().confirmCommitIndex(index -> {
+        member.requireServing().confirmReadIndex(index -> {
             if (!link.isAttached() && !ended && index < seen) {
                 link.failStale(
                         new BackendUnavailableException(

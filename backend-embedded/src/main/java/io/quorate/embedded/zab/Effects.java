@@ -78,7 +78,7 @@ public interface Effects {
      * Reports that a quorum answered a round that began after the {@link Event.BeginRound}. So no other leader was
      * established at that time. If the leader's role ends earlier, there is no report.
      *
-     * @param readIndex the last committed index at the time of the event; a read that reflects it is linearizable
+     * @param readIndex the {@linkplain ZabPeer#readIndex read index} at the time of the event; a read that reflects it is linearizable
      */
     void roundConfirmed(long ticket, long readIndex);
 

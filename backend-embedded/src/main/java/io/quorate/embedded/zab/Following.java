@@ -32,6 +32,9 @@ final class Following extends Role {
 
     private long acknowledged = -1;
 
+    /** The last index that the leader has acknowledged. This member's copy completes a quorum for it. */
+    private long leaderAcknowledged;
+
     /** Messages that wait until the storage has truncated the log or installed a snapshot; otherwise null. */
     private @Nullable ArrayDeque<Message> held;
 
@@ -100,6 +103,8 @@ final class Following extends Role {
             onPropose(sender, m);
         } else if (message instanceof Message.Commit m) {
             onCommit(sender, m);
+        } else if (message instanceof Message.Ack m) {
+            onAck(sender, m);
         } else if (message instanceof Message.Ping m) {
             onPing(sender, m);
         } else if (message instanceof Message.LeaderInfo m) {
@@ -385,6 +390,17 @@ final class Following extends Role {
         }
     }
 
+    private void onAck(int sender, Message.Ack m) {
+        if (!isFromLeader(sender, m, m.epoch(), Phase.BROADCAST)) {
+            return;
+        }
+        if (m.index() > end.index() || m.index() < leaderAcknowledged) {
+            refuse(sender, m, "the index is out of range");
+        } else {
+            leaderAcknowledged = m.index();
+        }
+    }
+
     private void learnCommit(long index) {
         if (index > end.index()) {
             peer.protocolError(leader, "commit " + index + " is after the end of the log at " + end.index());
@@ -419,6 +435,7 @@ final class Following extends Role {
             unlogged.clear();
         }
         if (phase == Phase.BROADCAST) {
+            peer.committed(Math.min(leaderAcknowledged, acknowledged));
             peer.applyThrough(end.index());
         }
         if (unansweredRound > 0) {

@@ -32,7 +32,8 @@ final class Leading extends Role {
      * epoch is established, and the leader sends UPTODATE (COMMIT-LD).
      *
      * Broadcast. Steps l.3.1 and l.3.2: the leader sends proposals and commits. Acknowledgements are cumulative. Step l.3.3: a
-     * follower that joins later passes through discovery and synchronization alone.
+     * follower that joins later passes through discovery and synchronization alone. Unlike in the paper, the leader also
+     * acknowledges its own copy, so that a follower can commit without another round trip.
      */
 
     private final Learners learners;
@@ -54,6 +55,9 @@ final class Leading extends Role {
     private boolean promised;
     private long newLeaderIndex;
     private long announcedCommit;
+
+    /** The last index that this leader has acknowledged to a follower, which may have committed it since. */
+    private long announcedDurable;
 
     private long heartbeatAt;
     private long quorumAt;
@@ -427,8 +431,13 @@ final class Leading extends Role {
     @Override
     void beginRound(long ticket) {
         if (phase == Phase.BROADCAST) {
-            rounds.request(ticket);
+            rounds.request(ticket, readIndex());
         }
+    }
+
+    /** Returns the last index that any member may have committed in this epoch. */
+    long readIndex() {
+        return Math.max(peer.commitIndex(), announcedDurable);
     }
 
     private void onPong(int sender, Message.Pong m) {
@@ -498,7 +507,7 @@ final class Leading extends Role {
             learners.send(Learner.Stage.SYNCHRONIZING, proposal);
         } else {
             if (newCommit) {
-                learners.send(Learner.Stage.ACTIVE, new Message.Commit(chosenEpoch, committed));
+                learners.sendCommit(new Message.Commit(chosenEpoch, committed));
             }
             if (newRound) {
                 learners.send(Learner.Stage.ACTIVE, new Message.Ping(chosenEpoch, rounds.current()));
@@ -506,6 +515,18 @@ final class Leading extends Role {
         }
         if (newRound) {
             rounds.confirm();
+        }
+        acknowledge();
+    }
+
+    /** Acknowledges the records that are on this member's disk and still wait for a follower's. */
+    private void acknowledge() {
+        long durable = log.durableIndex();
+        if (phase == Phase.BROADCAST
+                && durable > readIndex()
+                && log.roster().format() >= ZabConfig.LEADER_ACKS
+                && learners.sendAck(new Message.Ack(chosenEpoch, durable))) {
+            announcedDurable = durable;
         }
     }
 }

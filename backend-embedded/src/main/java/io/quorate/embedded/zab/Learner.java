@@ -31,6 +31,9 @@ final class Learner {
     /** The last index that it acknowledged. */
     long acknowledged;
 
+    /** The last index that the leader acknowledged to it. */
+    long leaderAcknowledged;
+
     /** The last quorum round that it answered. */
     long heardRound;
 
@@ -47,5 +50,10 @@ final class Learner {
 
     boolean isActive() {
         return stage == Stage.ACTIVE;
+    }
+
+    /** Returns whether it has committed an index by itself, because both it and the leader have acknowledged it. */
+    boolean hasCommitted(long index) {
+        return Math.min(acknowledged, leaderAcknowledged) >= index;
     }
 }

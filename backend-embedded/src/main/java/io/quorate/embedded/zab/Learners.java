@@ -56,6 +56,28 @@ final class Learners {
         }
     }
 
+    /** Sends a commit to the active learners that do not know it yet. */
+    void sendCommit(Message.Commit commit) {
+        for (Learner learner : all) {
+            if (learner.isActive() && !learner.hasCommitted(commit.index())) {
+                peer.send(learner.member, commit);
+            }
+        }
+    }
+
+    /** Sends the leader's acknowledgement to each learner that forms a quorum with it. Returns whether there is one. */
+    boolean sendAck(Message.Ack ack) {
+        boolean sent = false;
+        for (Learner learner : all) {
+            if (peer.quorum().isReachedBy(2) && isActiveVoter(learner, peer.quorum())) {
+                learner.leaderAcknowledged = ack.index();
+                peer.send(learner.member, ack);
+                sent = true;
+            }
+        }
+        return sent;
+    }
+
     // Quorums.
 
     /**

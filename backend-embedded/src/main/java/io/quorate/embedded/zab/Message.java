@@ -123,7 +123,12 @@ public sealed interface Message {
      */
     record NewLeader(long epoch, long lastIndex, long hash) implements Message {}
 
-    /** ACK: all records up to {@code index} are on the sender's disk. The first one is the paper's ACK-LD. */
+    /**
+     * ACK: all records up to {@code index} are on the sender's disk. A follower's first one is the paper's ACK-LD.
+     *
+     * <p>A leader sends it only to a follower that forms a quorum with it. That follower commits each of these records
+     * as soon as it has its own durable copy.
+     */
     record Ack(long epoch, long index) implements Message {}
 
     /**

@@ -7,7 +7,7 @@ import java.util.ArrayDeque;
  *
  * <p>Another leader is established only with a quorum that has accepted its epoch, and members that have done so no
  * longer answer this leader. If a quorum answers a round that began after a read, there was no other leader at that
- * time. So this leader knew all committed records.
+ * time. So this leader knew all records that may have been committed.
  */
 final class QuorumRounds {
 
@@ -17,8 +17,8 @@ final class QuorumRounds {
 
     private long round;
 
-    /** A request that waits for a round, with the last committed index at the time of the request. */
-    private record Read(long ticket, long round, long commitIndex) {}
+    /** A request that waits for a round, with the read index at the time of the request. */
+    private record Read(long ticket, long round, long index) {}
 
     QuorumRounds(ZabPeer peer, Learners learners) {
         this.peer = peer;
@@ -31,8 +31,8 @@ final class QuorumRounds {
     }
 
     /** Requests a round that begins after now. All requests of a step share one round. */
-    void request(long ticket) {
-        reads.add(new Read(ticket, round + 1, peer.commitIndex()));
+    void request(long ticket, long readIndex) {
+        reads.add(new Read(ticket, round + 1, readIndex));
     }
 
     /** Begins the next round if a read waits for it. Returns whether it did; then the caller notifies the learners. */
@@ -48,7 +48,7 @@ final class QuorumRounds {
                 && reads.element().round() <= round
                 && learners.haveAnswered(reads.element().round())) {
             Read read = reads.remove();
-            peer.out().roundConfirmed(read.ticket(), read.commitIndex());
+            peer.out().roundConfirmed(read.ticket(), read.index());
         }
     }
 }

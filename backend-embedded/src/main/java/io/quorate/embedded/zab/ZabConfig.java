@@ -40,11 +40,14 @@ public record ZabConfig(
     /** The format with which each ensemble begins. */
     public static final int OLDEST_FORMAT = 1;
 
+    /** The first format in which a leader acknowledges records to its followers, see {@link Message.Ack}. */
+    static final int LEADER_ACKS = 3;
+
     /**
      * The newest format that this release knows. Since format 2, frames leave out their sender after the handshake, and transactions name
-     * new tickets only once.
+     * new tickets only once. Since format 3, followers can commit before their leader.
      */
-    public static final int NEWEST_FORMAT = 2;
+    public static final int NEWEST_FORMAT = 3;
 
     /** Returns the default times, for a tick of a tenth of the election time-out. */
     public static ZabConfig of(int self, long incarnation, List<Integer> members, int raisesTo) {

@@ -231,6 +231,14 @@ public final class ZabPeer {
         return commitIndex;
     }
 
+    /**
+     * Returns the index that a linearizable read must reflect, if a later round confirms that this member leads. It can
+     * be after the commit index, because a follower may commit a record before its leader.
+     */
+    public long readIndex() {
+        return role instanceof Leading leading ? leading.readIndex() : commitIndex;
+    }
+
     /** Returns the last index that this member has applied. */
     public long applied() {
         return applied;

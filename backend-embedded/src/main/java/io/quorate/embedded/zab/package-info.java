@@ -41,7 +41,7 @@
  *   SYNCHRONIZATION  DIFF | TRUNC | SNAP, PROPOSAL*, NEWLEADER  ------&gt;
  *                    ACK           &lt;------  once all of it is durable
  *   BROADCAST        UPTODATE      ------&gt;
- *                    PROPOSAL, COMMIT, PING ------&gt;   &lt;------ ACK, PONG
+ *                    PROPOSAL, ACK, COMMIT, PING ------&gt;   &lt;------ ACK, PONG
  *    | lost its quorum, gave up, handed over         | lost its leader
  *    v                                               v
  * LOOKING                                         LOOKING          any: HALTED, if the storage fails or an invariant is violated
@@ -85,6 +85,12 @@
  *       round that a quorum answered after the request, when no member of the quorum had accepted a later epoch.
  *       ({@code SimClients}: I13, N1–N3)
  * </ol>
+ *
+ * <p><em>A follower can commit before its leader</em> if two members are a quorum. The leader acknowledges its own durable copy to each
+ * follower that counts according to its log. Once the follower has acknowledged the record too, it knows as much as the leader needs in
+ * step 4, and commits. Both acknowledgements belong to the leader's epoch, so step 5 holds without a change. The leader does not know
+ * when this happens. For step 8, a read therefore waits for all records that the leader has acknowledged, committed or not. Learners in
+ * Paxos count acknowledgements in the same way (Lamport: "Paxos Made Simple", 2001, section 2.3).
  *
  * <p><em>A member that lost its disk</em> has forgotten its promises and acknowledgements, so steps 1 and 5 do not hold for
  * it. It counts in no quorum ({@code AmnesiacSilence}, I15) until a record that was proposed after its return is committed without

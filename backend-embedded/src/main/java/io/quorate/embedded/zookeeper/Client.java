@@ -251,8 +251,8 @@ final class Client {
         // This member is behind, or the client comes from another ensemble that had the same address.
         member.get()
                 .requireServing()
-                .confirmCommitIndex(committed -> run(() -> {
-                    if (committed < needed) {
+                .confirmReadIndex(latest -> run(() -> {
+                    if (latest < needed) {
                         reject(withReadOnly);
                     } else {
                         clients.whenApplied(needed, this, next);
@@ -426,7 +426,7 @@ final class Client {
         clients.member()
                 .ifPresentOrElse(
                         member -> member.requireServing()
-                                .confirmCommitIndex(
+                                .confirmReadIndex(
                                         index -> clients.whenApplied(index, this, () -> answer(exchange, answer))),
                         this::end);
     }

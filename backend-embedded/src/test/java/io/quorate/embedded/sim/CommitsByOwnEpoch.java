@@ -7,9 +7,11 @@ final class CommitsByOwnEpoch extends Property {
 
     @Override
     void onCommitted(ObservedMember leader, LogRecord record) {
+        long epoch = leader.isEstablishedLeader()
+                ? leader.peer().epoch()
+                : leader.written().end().epoch();
         require(
-                record.epoch() == leader.peer().epoch(),
-                () -> "member " + leader.id() + " commits up to " + record + " by counting, in epoch "
-                        + leader.peer().epoch());
+                record.epoch() == epoch,
+                () -> "member " + leader.id() + " commits up to " + record + " by counting, in epoch " + epoch);
     }
 }

@@ -396,6 +396,7 @@ final class EngineNode implements ObservedMember {
             commitSeen = peer().commitIndex();
             world.leaderCommitted(this, commitSeen, peer().epoch());
         }
+        world.noteFollowerCommit(this);
     }
 
     private void observeState(Member running) {

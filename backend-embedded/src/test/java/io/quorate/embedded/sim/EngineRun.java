@@ -55,9 +55,7 @@ final class EngineRun {
         double drift = random.chance(0.5) ? DRIFT : 0;
         this.world = new EngineWorld(
                 swarm.members, swarm.members + swarm.spares, swarm.times, snapshotRecords, swarm, random, drift, flaw);
-        if (swarm.upgrades) {
-            world.useNewestFormat();
-        }
+        world.useFormat(swarm.format);
         this.timeline = world.timeline();
         this.nodes = world.nodes();
         this.actInterval = random.between(3_000, 30_000);

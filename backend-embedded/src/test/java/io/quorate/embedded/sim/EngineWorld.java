@@ -150,9 +150,9 @@ final class EngineWorld extends ObservedEnsemble<EngineNode> implements WatchedH
         return format;
     }
 
-    /** Has the members use the newest format as soon as all of them follow. */
-    void useNewestFormat() {
-        format = ZabConfig.NEWEST_FORMAT;
+    /** Lets the members use a format as soon as all of them follow. */
+    void useFormat(int newest) {
+        format = newest;
     }
 
     SimRandom random() {
@@ -349,10 +349,15 @@ final class EngineWorld extends ObservedEnsemble<EngineNode> implements WatchedH
             if (isTracing()) {
                 trace(node, "  send " + m);
             }
-            checkAll(property -> property.onSend(node, m));
+            sent(node, m);
         } else if (isTracing()) {
             trace(node, "  send " + message.getClass().getSimpleName());
         }
+    }
+
+    @Override
+    void onFollowerCommitted() {
+        count(Sometimes.FOLLOWER_COMMITTED_FIRST);
     }
 
     void established(EngineNode node) {

@@ -10,6 +10,7 @@ import io.quorate.embedded.tree.Request;
 import io.quorate.embedded.tree.Result;
 import io.quorate.embedded.tree.TreeOp;
 import io.quorate.embedded.tree.Txn;
+import io.quorate.embedded.zab.ZabConfig;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,6 +30,7 @@ class LeadershipTest {
     LeadershipTest() {
         swarm.calm();
         world = new EngineWorld(3, swarm.times, 100_000, swarm, swarm.random, 0, RuntimeFlaw.NONE);
+        world.useFormat(ZabConfig.NEWEST_FORMAT);
         leader = world.nodes()[0];
     }
 
@@ -86,6 +88,24 @@ class LeadershipTest {
 
         assertThat(leader.isEstablishedLeader()).isTrue();
         assertThat(results).as("answers without a quorum").hasSize(2);
+    }
+
+    @Test
+    void readWaitsForAWriteThatOnlyFollowersHaveApplied() {
+        int position = leader.id() - 1;
+        EngineNode follower = world.nodes()[(position + 1) % 3];
+        world.network().block((position + 1) % 3, position);
+        world.network().block((position + 2) % 3, position);
+        ask(batch(List.of(new TreeOp.Create("/new", null, CreateMode.PERSISTENT, 0, AccessList.OPEN))));
+        long written = follower.member().applied();
+        assertThat(written).isGreaterThan(leader.peer().commitIndex());
+
+        List<Long> readAt = new ArrayList<>();
+        leader.member().requireServing().joinRound(0, readAt::add, () -> {});
+        leader.planRun();
+        run(1);
+
+        assertThat(readAt).containsExactly(written);
     }
 
     @Test

@@ -1,8 +1,11 @@
 package io.quorate.embedded.sim;
 
 import io.quorate.embedded.zab.Admission;
+import io.quorate.embedded.zab.LogPoint;
 import io.quorate.embedded.zab.LogRecord;
+import io.quorate.embedded.zab.Message;
 import io.quorate.embedded.zab.RecordType;
+import io.quorate.embedded.zab.RoleName;
 import io.quorate.embedded.zab.ZabConfig;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -33,6 +36,10 @@ abstract class ObservedEnsemble<N extends ObservedMember> {
     private final Holders holders;
     private Property[] properties;
     private final Map<Integer, Long> admissions = new HashMap<>();
+
+    /** The last index that the leader of each epoch has acknowledged. */
+    private final Map<Long, Long> leaderAcks = new HashMap<>();
+
     private @Nullable Consumer<String> tracer;
     private long events;
     private long traceHash;
@@ -258,6 +265,13 @@ abstract class ObservedEnsemble<N extends ObservedMember> {
         checkAll(property -> property.onDiskChanged(node));
     }
 
+    final void sent(N node, Message message) {
+        if (message instanceof Message.Ack ack && node.peer().role() == RoleName.LEADING) {
+            leaderAcks.put(ack.epoch(), ack.index());
+        }
+        checkAll(property -> property.onSend(node, message));
+    }
+
     // The history.
 
     final void proposed(N leader, List<LogRecord> records) {
@@ -279,6 +293,22 @@ abstract class ObservedEnsemble<N extends ObservedMember> {
         Long admitted = admissions.get(node.id());
         return admitted != null && admitted != node.disk().disk();
     }
+
+    /**
+     * Adds the records that a follower has committed before its leader, and checks them like a leader's commits. Only
+     * records that the leader has acknowledged count: a follower that applies any other is ahead of the history.
+     */
+    final void noteFollowerCommit(N node) {
+        LogPoint end = node.written().end();
+        long index = Math.min(node.peer().commitIndex(), leaderAcks.getOrDefault(end.epoch(), 0L));
+        if (index > committed.lastIndex() && index <= end.index() && !node.isEstablishedLeader()) {
+            onFollowerCommitted();
+            leaderCommitted(node, index, end.epoch());
+        }
+    }
+
+    /** Called when a follower is the first to commit some records. */
+    abstract void onFollowerCommitted();
 
     /** Called when a leader has committed everything up to an index. Earlier commits must be part of that. */
     final void leaderCommitted(N leader, long index, long epoch) {

@@ -125,6 +125,22 @@ enum ProtocolBug {
             "return phase != Phase.DISCOVERY && handingOverSince"),
     /** B4: a member applies a record before it is committed. */
     APPLIED_BEFORE_COMMITTED(Source.PEER, "long through = Math.min(commitIndex, written);", "long through = written;"),
+    /** A follower commits what the leader has acknowledged, before its own copy is durable. */
+    FOLLOWER_COMMITS_WITHOUT_ITS_COPY(
+            Source.FOLLOWING, "Math.min(leaderAcknowledged, acknowledged)", "leaderAcknowledged"),
+    /** A leader acknowledges records before its own copy is durable. */
+    LEADER_ACKNOWLEDGES_WITHOUT_ITS_COPY(
+            Source.LEADING, "long durable = log.durableIndex();", "long durable = log.writtenIndex();"),
+    /** A follower commits with the leader alone, although a quorum needs more members. */
+    TWO_ARE_ALWAYS_A_QUORUM(Source.LEARNERS, "peer.quorum().isReachedBy(2) && ", ""),
+    /** An observer, or a member that lost its disk, commits with the leader alone. */
+    ANY_FOLLOWER_COMMITS(
+            Source.LEARNERS,
+            "isReachedBy(2) && isActiveVoter(learner, peer.quorum())",
+            "isReachedBy(2) && learner.isActive()"),
+    /** A read misses a write that a follower has committed before the leader. */
+    READ_MISSES_COMMIT_OF_FOLLOWER(
+            Source.LEADING, "rounds.request(ticket, readIndex());", "rounds.request(ticket, peer.commitIndex());"),
     /** M1: a leader logs a list of members before the last one is committed. */
     SECOND_CHANGE_BEFORE_THE_FIRST_IS_COMMITTED(
             Source.CHANGES, "return lastChange <= peer.commitIndex();", "return true;"),

@@ -64,9 +64,10 @@ final class RandomRun {
     /** Starts a member with the earlier or the newer release. The earlier one refuses a disk with the newer format. */
     private int formatOf(SimNode node) {
         boolean newer = faultsEnded
+                || !swarm.upgrades
                 || node.disk().image().roster().format() > ZabConfig.OLDEST_FORMAT
                 || swarm.changes.chance(0.6);
-        return swarm.upgrades && newer ? ZabConfig.OLDEST_FORMAT + 1 : ZabConfig.OLDEST_FORMAT;
+        return newer ? swarm.format : ZabConfig.OLDEST_FORMAT;
     }
 
     /** E1: in some runs, random members replace the elected leader. */

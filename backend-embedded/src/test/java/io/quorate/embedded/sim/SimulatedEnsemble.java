@@ -138,7 +138,7 @@ final class SimulatedEnsemble extends ObservedEnsemble<SimNode> {
         if (isTracing()) {
             trace(node, "  send " + message);
         }
-        checkAll(property -> property.onSend(node, message));
+        sent(node, message);
     }
 
     void sendingHistory(SimNode node, long from, long to) {
@@ -163,12 +163,18 @@ final class SimulatedEnsemble extends ObservedEnsemble<SimNode> {
         }
     }
 
+    @Override
+    void onFollowerCommitted() {
+        count(Rare.FOLLOWER_COMMITTED_FIRST);
+    }
+
     void applying(SimNode node, long from, long through) {
         if (node.isEstablishedLeader()) {
             ZabPeer peer = node.peer();
             leaderCommitted(
                     node, Math.min(peer.commitIndex(), node.written().end().index()), peer.epoch());
         }
+        noteFollowerCommit(node);
         checkAll(property -> property.onApply(node, from, through));
     }
 

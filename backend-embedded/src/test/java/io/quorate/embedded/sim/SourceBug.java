@@ -314,6 +314,18 @@ enum SourceBug {
             "if (heardFrom[leader] != null && heardFrom"),
     /** Answers to earlier rounds confirm a new one, so a replaced leader serves stale reads. */
     OLD_ANSWERS_CONFIRM(Check.PROTOCOL, "zab/Learners.java", "learner.heardRound >= round", "learner.heardRound > 0"),
+    /** A session's read misses a write that a follower has committed before the leader. */
+    READ_AT_THE_COMMIT_INDEX(
+            Check.LEADERSHIP, "member/Leadership.java", "member.peer().readIndex()", "member.peer().commitIndex()"),
+    /** A follower gets no commit although its own copy is late, and waits for its disk. */
+    SLOW_FOLLOWER_GETS_NO_COMMIT(
+            Check.FOLLOWER_COMMIT,
+            "zab/Learner.java",
+            "Math.min(acknowledged, leaderAcknowledged)",
+            "leaderAcknowledged"),
+    /** A member of an earlier release gets a message that it does not expect. */
+    LEADER_ACKNOWLEDGES_IN_ANY_FORMAT(
+            Check.FOLLOWER_COMMIT, Source.LEADER, "&& log.roster().format() >= ZabConfig.LEADER_ACKS", ""),
     /** A deletion does not count as a change of the parent's children. */
     DELETION_LEAVES_PZXID(Check.HISTORIES, Source.TREE, "parent.pzxid = index; nodes--;", "nodes--;"),
     /** A sequence number is used twice. */
@@ -330,6 +342,8 @@ enum SourceBug {
         ADMISSION("zab.AdmissionTest"),
         ELECTION("zab.FastLeaderElectionPaperTest"),
         PROTOCOL("zab.ZabPaperTest"),
+        FOLLOWER_COMMIT("zab.FollowerCommitTest"),
+        LEADERSHIP("sim.LeadershipTest"),
         SCHEDULES("sim.EngineSimulationTest");
 
         private final String test;
