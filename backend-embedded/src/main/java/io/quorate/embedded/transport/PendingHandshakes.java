@@ -17,6 +17,7 @@ final class PendingHandshakes {
 
     private final int max;
     private final Map<Socket, Long> since = new ConcurrentHashMap<>();
+    private volatile boolean closed;
 
     PendingHandshakes(int max) {
         this.max = max;
@@ -24,6 +25,9 @@ final class PendingHandshakes {
 
     void add(Socket socket, long now) {
         since.put(socket, now);
+        if (closed) {
+            closeIfPending(socket);
+        }
         while (since.size() > max) {
             since.entrySet().stream()
                     .min(Map.Entry.comparingByValue())
@@ -57,7 +61,9 @@ final class PendingHandshakes {
         });
     }
 
+    /** Closes all connections, also those that are added later, because no thread will enforce their time limit. */
     void closeAll() {
+        closed = true;
         since.keySet().forEach(this::closeIfPending);
     }
 

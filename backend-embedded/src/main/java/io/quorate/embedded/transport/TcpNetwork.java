@@ -300,10 +300,11 @@ public final class TcpNetwork implements Network, Closeable {
 
     private void greet(Socket socket) {
         boolean used = false;
+        Handshake.Established established = null;
         try {
             Dialer.prepare(socket);
             PeerSecurity.Secured secured = settings.security().secure(socket, true);
-            Handshake.Established established = handshake.accept(
+            established = handshake.accept(
                     secured.socket().getInputStream(),
                     Dialer.buffered(secured.socket()),
                     secured.certified(),
@@ -315,8 +316,8 @@ public final class TcpNetwork implements Network, Closeable {
                 used = established != null && use(established, socket, secured.socket());
             }
         } catch (IOException e) {
-            boolean expired = socket.isClosed() && !pending.remove(socket) && !greeted.remove(socket);
-            reportRefused(socket, expired ? new SocketTimeoutException("the handshake took too long") : e);
+            boolean ended = established == null && !pending.remove(socket) && !greeted.remove(socket);
+            reportRefused(socket, ended ? new IOException("its handshake was too slow, or too many were waiting") : e);
         } catch (RuntimeException | Error e) {
             log.error("member {} closed a connection after an error", settings.member(), e);
         } finally {

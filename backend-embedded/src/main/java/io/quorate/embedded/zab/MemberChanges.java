@@ -82,6 +82,10 @@ final class MemberChanges {
             // The sender repeats its request until the change is complete.
             return;
         }
+        if (!isLastComplete() && lastChange <= peer.readIndex()) {
+            // A follower may have reported the last change as complete, so a refusal would be wrong.
+            return;
+        }
         String refusal = refusal(present, next, change);
         if (refusal == null) {
             append(next);

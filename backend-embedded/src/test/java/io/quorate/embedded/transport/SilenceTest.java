@@ -11,6 +11,7 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -100,6 +101,24 @@ class SilenceTest {
                 skipped.addAndGet(TcpSettings.HANDSHAKE_LIMIT.toNanos());
                 assertThat(two.network.failures().orElse("")).contains("member 1 took too long for the handshake");
             });
+        }
+    }
+
+    /** A closed port has no thread that would end a handshake that begins late. */
+    @Test
+    void closedPortLeavesNoHandshakeBehind() throws IOException {
+        try (ServerSocket first = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
+                ServerSocket second = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
+            Map<Integer, PeerAddress> members = new TreeMap<>(membersWith(first));
+            members.put(3, new PeerAddress(second.getInetAddress().getHostAddress(), second.getLocalPort()));
+            TcpNetwork network = new TcpNetwork(TcpNode.settings(2, 1, members, ENDLESS));
+            assertThat(network.bind()).isPositive();
+            network.probeAll(standing -> {});
+            try (Socket probed = first.accept();
+                    network) {
+                assertThat(probed.getInputStream().read()).isNotNegative();
+            }
+            await().atMost(TcpNode.LIMIT).until(() -> network.threads.count("probe") == 0);
         }
     }
 

@@ -78,6 +78,21 @@ class FollowerCommitTest {
         assertThat(bench.effects.lines).contains("confirmed 9 2");
     }
 
+    /** The follower that has committed the first change may have reported its success to the same caller. */
+    @Test
+    void changeWaitsForOneThatAFollowerMayHaveCommitted() {
+        Event first = new Event.ChangeMembers(1, new MemberChange(MemberChange.Kind.OBSERVE, 4, "host:4", ""));
+        Event second = new Event.ChangeMembers(2, new MemberChange(MemberChange.Kind.OBSERVE, 5, "host:5", ""));
+        Bench bench = leader().step(first).step(second);
+        assertThat(bench.effects.has("refused another change")).isTrue();
+
+        bench.durableThrough(3).clear().step(second);
+        assertThat(bench.effects.lines).isEmpty();
+
+        bench.receive(2, new Message.Ack(1, 3)).step(second);
+        assertThat(bench.effects.has("append [MEMBERS(1,4)")).isTrue();
+    }
+
     @Test
     void followerCommitsWhenItsOwnCopyComesSecond() {
         Bench bench = follower().receive(3, new Message.Ack(1, 2));
