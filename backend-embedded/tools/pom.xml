@@ -37,6 +37,8 @@
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
+          <!-- Otherwise the next build would start from the last shaded jar, and keep its outdated classes. -->
+          <forceCreation>true</forceCreation>
           <archive>
             <manifest>
               <mainClass>io.quorate.embedded.log.LogTool</mainClass>

@@ -83,6 +83,13 @@
         </configuration>
       </plugin>
       <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <!-- Otherwise the next build would start from the last shaded jar, and keep its outdated classes. -->
+          <forceCreation>true</forceCreation>
+        </configuration>
+      </plugin>
+      <plugin>
         <!-- One file with everything that the command needs. -->
         <artifactId>maven-shade-plugin</artifactId>
         <executions>
