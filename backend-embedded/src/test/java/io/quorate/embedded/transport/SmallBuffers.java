@@ -10,19 +10,6 @@ public final class SmallBuffers {
 
     /** Returns a port that is not open yet, with the queues of a process that has little memory. */
     public static TcpNetwork network(TcpSettings settings) {
-        return new TcpNetwork(new TcpSettings(
-                settings.cluster(),
-                settings.member(),
-                settings.incarnation(),
-                settings.bind(),
-                settings.members(),
-                settings.security(),
-                settings.silence(),
-                settings.standing(),
-                settings.random(),
-                settings.monotonicNanos(),
-                settings.driving(),
-                8 * SLOW_BYTES,
-                settings.commands()));
+        return new TcpNetwork(TcpNode.with(settings, settings.monotonicNanos(), 8 * SLOW_BYTES));
     }
 }
