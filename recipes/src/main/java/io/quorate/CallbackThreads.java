@@ -23,12 +23,14 @@ final class CallbackThreads {
     private static final Duration TIMER_LINGERS = Duration.ofSeconds(1);
 
     private final ExecutorService executor;
+    private final RelayExecutor callbacks;
     private final ScheduledThreadPoolExecutor timer;
 
     private CallbackThreads(String ownerName) {
         AtomicInteger count = new AtomicInteger();
         this.executor = Executors.newCachedThreadPool(task ->
                 new CallbackThread(this, task, "quorate-callback-" + ownerName + "-" + count.incrementAndGet()));
+        this.callbacks = new RelayExecutor(executor);
         this.timer = new ScheduledThreadPoolExecutor(
                 1, task -> new CallbackThread(this, task, "quorate-timer-" + ownerName));
         timer.setKeepAliveTime(TIMER_LINGERS.toMillis(), TimeUnit.MILLISECONDS);
@@ -41,7 +43,13 @@ final class CallbackThreads {
         return new CallbackThreads(ownerName);
     }
 
-    Executor executor() {
+    /** Returns the executor for tasks that are usually short. */
+    Executor callbacks() {
+        return callbacks;
+    }
+
+    /** Returns the executor that gives each task a thread of its own. */
+    Executor workers() {
         return executor;
     }
 
@@ -68,6 +76,7 @@ final class CallbackThreads {
     /** Takes no more callbacks; those that were handed over run to their end. */
     void shutdown() {
         timer.shutdownNow();
+        callbacks.beforeShutdown();
         executor.shutdown();
     }
 

@@ -34,7 +34,7 @@ final class ClientLifecycle {
         backend.capabilities().check(options.sessionOptions());
         this.ownBackend = ownsBackend ? backend : null;
         this.threads = CallbackThreads.named(options.ownerName());
-        Executor chosen = options.callbackExecutor().orElse(threads.executor());
+        Executor chosen = options.callbackExecutor().orElse(threads.callbacks());
         // The time of the session comes first, because it needs no thread that could be refused as well.
         Delays retries = (task, delay) -> client().after(delay, task);
         CallbackExecutor callbacks = new CallbackExecutor(chosen, retries);
@@ -49,7 +49,7 @@ final class ClientLifecycle {
                 Bytes.utf8(options.ownerName()),
                 options.operationTimeout(),
                 callbacks,
-                new CallbackExecutor(threads.executor(), retries),
+                new CallbackExecutor(threads.workers(), retries),
                 events,
                 time != null ? time::schedule : threads::schedule,
                 new OpenRecipes());

@@ -67,7 +67,7 @@ final class QuorateTest {
     @Test
     void threadsAreWaitedForHoweverLongTheLimit() throws InterruptedException {
         CallbackThreads threads = CallbackThreads.named("test");
-        threads.executor().execute(() -> {});
+        threads.callbacks().execute(() -> {});
         threads.shutdown();
 
         threads.awaitEnd(Duration.ofSeconds(Long.MAX_VALUE));
