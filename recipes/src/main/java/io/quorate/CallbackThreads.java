@@ -1,5 +1,6 @@
 package io.quorate;
 
+import io.quorate.internal.Delays;
 import io.quorate.spi.internal.EscapingLogger;
 import java.time.Duration;
 import java.util.concurrent.Executor;
@@ -13,8 +14,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 
 /**
- * The daemon threads of a client: on them run bodies of elections, callbacks unless the user has brought an executor, and
- * the delays that no session can count. Each begins with the first task for it, and ends by itself when it is idle.
+ * The daemon threads of a client. They run the bodies of elections, the callbacks unless the user has brought an executor, and
+ * the delays that no session can count. A thread starts when a task needs it, and ends when it has been idle for a while.
  */
 final class CallbackThreads {
 
@@ -26,21 +27,21 @@ final class CallbackThreads {
     private final RelayExecutor callbacks;
     private final ScheduledThreadPoolExecutor timer;
 
-    private CallbackThreads(String ownerName) {
+    /**
+     * Creates the pool without threads.
+     *
+     * @param retries waits before the pool tries again to start a thread
+     */
+    CallbackThreads(String ownerName, Delays retries) {
         AtomicInteger count = new AtomicInteger();
         this.executor = Executors.newCachedThreadPool(task ->
                 new CallbackThread(this, task, "quorate-callback-" + ownerName + "-" + count.incrementAndGet()));
-        this.callbacks = new RelayExecutor(executor);
+        this.callbacks = new RelayExecutor(executor, retries);
         this.timer = new ScheduledThreadPoolExecutor(
                 1, task -> new CallbackThread(this, task, "quorate-timer-" + ownerName));
         timer.setKeepAliveTime(TIMER_LINGERS.toMillis(), TimeUnit.MILLISECONDS);
         timer.allowCoreThreadTimeOut(true);
         timer.setRemoveOnCancelPolicy(true);
-    }
-
-    /** Makes the pool; a thread begins with the first callback. */
-    static CallbackThreads named(String ownerName) {
-        return new CallbackThreads(ownerName);
     }
 
     /** Returns the executor for tasks that are usually short. */

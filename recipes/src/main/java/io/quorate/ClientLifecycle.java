@@ -33,10 +33,10 @@ final class ClientLifecycle {
     ClientLifecycle(Backend backend, QuorateOptions options, boolean ownsBackend) {
         backend.capabilities().check(options.sessionOptions());
         this.ownBackend = ownsBackend ? backend : null;
-        this.threads = CallbackThreads.named(options.ownerName());
-        Executor chosen = options.callbackExecutor().orElse(threads.callbacks());
         // The time of the session comes first, because it needs no thread that could be refused as well.
         Delays retries = (task, delay) -> client().after(delay, task);
+        this.threads = new CallbackThreads(options.ownerName(), retries);
+        Executor chosen = options.callbackExecutor().orElse(threads.callbacks());
         CallbackExecutor callbacks = new CallbackExecutor(chosen, retries);
         Events events = options.listener()
                 .map(listener -> Events.to(listener, callbacks))

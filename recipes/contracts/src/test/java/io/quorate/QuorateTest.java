@@ -66,7 +66,7 @@ final class QuorateTest {
 
     @Test
     void threadsAreWaitedForHoweverLongTheLimit() throws InterruptedException {
-        CallbackThreads threads = CallbackThreads.named("test");
+        CallbackThreads threads = new CallbackThreads("test", (task, delay) -> () -> {});
         threads.callbacks().execute(() -> {});
         threads.shutdown();
 

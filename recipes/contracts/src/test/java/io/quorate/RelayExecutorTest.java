@@ -3,6 +3,7 @@ package io.quorate;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.internal.Delays;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -18,65 +19,70 @@ import org.junit.jupiter.api.Test;
 
 final class RelayExecutorTest {
 
-    /** A pool whose threads the test runs by hand. */
+    /** A pool whose workers the test runs by hand. */
     private static final class Pool implements Executor {
-        final Queue<Runnable> called = new ArrayDeque<>();
-        Runnable onCall = () -> {};
-        int calls;
+        final Queue<Runnable> workers = new ArrayDeque<>();
+        Runnable onSubmit = () -> {};
+        int submitted;
 
         @Override
-        public void execute(Runnable thread) {
-            onCall.run();
-            calls++;
-            called.add(thread);
+        public void execute(Runnable worker) {
+            onSubmit.run();
+            submitted++;
+            workers.add(worker);
         }
 
-        void refuseCalls() {
-            onCall = () -> {
+        void refuseWorkers() {
+            onSubmit = () -> {
                 throw new OutOfMemoryError("unable to create native thread");
             };
         }
 
-        void runThreads() {
-            for (Runnable thread = called.poll(); thread != null; thread = called.poll()) {
-                thread.run();
+        void runWorkers() {
+            for (Runnable worker = workers.poll(); worker != null; worker = workers.poll()) {
+                worker.run();
             }
         }
     }
 
     private final Pool pool = new Pool();
-    private final RelayExecutor relay = new RelayExecutor(pool);
+    private final Queue<Runnable> timers = new ArrayDeque<>();
+    private final Delays delays = (task, delay) -> {
+        timers.add(task);
+        return () -> timers.remove(task);
+    };
+    private final RelayExecutor relay = new RelayExecutor(pool, delays);
     private final List<String> ran = new ArrayList<>();
 
     private Runnable task(String name) {
         return () -> ran.add(name);
     }
 
-    /** Returns a task that blocks until the other threads are idle. */
+    /** Returns a task that blocks until the other workers have ended. */
     private Runnable blockingTask(String name) {
         return () -> {
-            pool.runThreads();
+            pool.runWorkers();
             ran.add(name);
         };
     }
 
     @Test
-    void burstOfShortTasksCallsTwoThreads() {
+    void burstOfShortTasksNeedsTwoWorkers() {
         IntStream.range(0, 1_000).forEach(i -> relay.execute(task("task " + i)));
-        pool.runThreads();
+        pool.runWorkers();
 
         assertThat(ran).hasSize(1_000).doesNotHaveDuplicates();
-        assertThat(pool.calls).isEqualTo(2);
+        assertThat(pool.submitted).isEqualTo(2);
     }
 
     @Test
-    void singleTasksCallOneThreadEach() {
+    void singleTasksNeedOneWorkerEach() {
         for (int i = 1; i <= 3; i++) {
             relay.execute(task("task"));
-            pool.runThreads();
+            pool.runWorkers();
 
             assertThat(ran).hasSize(i);
-            assertThat(pool.calls).isEqualTo(i);
+            assertThat(pool.submitted).isEqualTo(i);
         }
     }
 
@@ -85,7 +91,7 @@ final class RelayExecutorTest {
         relay.execute(blockingTask("first"));
         relay.execute(blockingTask("second"));
         relay.execute(task("third"));
-        pool.runThreads();
+        pool.runWorkers();
 
         assertThat(ran).containsExactly("third", "second", "first");
     }
@@ -96,7 +102,7 @@ final class RelayExecutorTest {
             relay.execute(task("second"));
             blockingTask("first").run();
         });
-        pool.runThreads();
+        pool.runWorkers();
 
         assertThat(ran).containsExactly("second", "first");
     }
@@ -107,33 +113,33 @@ final class RelayExecutorTest {
         relay.execute(blockingTask("second"));
         relay.execute(task("third"));
         relay.beforeShutdown();
-        pool.refuseCalls();
-        pool.runThreads();
+        pool.refuseWorkers();
+        pool.runWorkers();
 
         assertThat(ran).containsExactly("third", "second", "first");
     }
 
     @Test
     void refusedTaskNeverRuns() {
-        pool.refuseCalls();
+        pool.refuseWorkers();
         assertThatThrownBy(() -> relay.execute(task("refused"))).isInstanceOf(OutOfMemoryError.class);
 
-        pool.onCall = () -> {};
+        pool.onSubmit = () -> {};
         relay.execute(task("accepted"));
-        pool.runThreads();
+        pool.runWorkers();
 
         assertThat(ran).containsExactly("accepted");
     }
 
     @Test
-    void taskDoesNotRelyOnACallThatMayStillFail() {
-        pool.onCall = () -> {
-            pool.onCall = () -> {};
+    void taskDoesNotRelyOnAWorkerThatMayBeRefused() {
+        pool.onSubmit = () -> {
+            pool.onSubmit = () -> {};
             relay.execute(task("concurrent"));
             throw new RejectedExecutionException();
         };
         assertThatThrownBy(() -> relay.execute(task("refused"))).isInstanceOf(RejectedExecutionException.class);
-        pool.runThreads();
+        pool.runWorkers();
 
         assertThat(ran).containsExactly("concurrent");
     }
@@ -144,24 +150,54 @@ final class RelayExecutorTest {
             throw new AssertionError("a mistake of the user");
         });
         relay.execute(task("second"));
-        pool.refuseCalls();
-        pool.runThreads();
+        relay.execute(task("third"));
+        pool.refuseWorkers();
+        pool.runWorkers();
 
-        assertThat(ran).containsExactly("second");
+        assertThat(ran).containsExactly("second", "third");
+        assertThat(timers).hasSize(1);
+    }
+
+    @Test
+    void waitingTaskGetsAWorkerOnceThePoolRecovers() {
+        relay.execute(() -> {
+            timers.remove().run();
+            pool.onSubmit = () -> {};
+            timers.remove().run();
+            blockingTask("first").run();
+        });
+        relay.execute(task("second"));
+        pool.refuseWorkers();
+        pool.runWorkers();
+
+        assertThat(ran).containsExactly("second", "first");
+        assertThat(timers).isEmpty();
+    }
+
+    @Test
+    void taskIsRefusedAfterAShutdownWhileAWorkerStarts() {
+        relay.execute(task("first"));
+        pool.refuseWorkers();
+        relay.beforeShutdown();
+
+        assertThatThrownBy(() -> relay.execute(task("late"))).isInstanceOf(OutOfMemoryError.class);
+        pool.runWorkers();
+        assertThat(ran).containsExactly("first");
+        assertThat(timers).isEmpty();
     }
 
     @Test
     void interruptDoesNotReachTheNextTask() {
         relay.execute(() -> Thread.currentThread().interrupt());
         relay.execute(() -> ran.add(Thread.interrupted() ? "interrupted" : "undisturbed"));
-        pool.runThreads();
+        pool.runWorkers();
 
         assertThat(ran).containsExactly("undisturbed");
     }
 
     @Test
     void callbacksThatWaitForEachOtherAllFinish() throws InterruptedException {
-        CallbackThreads threads = CallbackThreads.named("test");
+        CallbackThreads threads = new CallbackThreads("test", delays);
         try {
             for (int round = 0; round < 500; round++) {
                 int parties = 2 + round % 15;
