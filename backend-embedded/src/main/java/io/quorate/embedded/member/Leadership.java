@@ -25,8 +25,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class Leadership {
 
+    /** How many proposals may be unapplied before the leader stops proposing. */
+    static final int MAX_OUTSTANDING = 16_384;
+
     private static final int MAX_BATCH = 256;
-    private static final int MAX_OUTSTANDING = 16_384;
     private static final int REAP_BATCH = 256;
 
     /**

@@ -21,8 +21,14 @@ final class Snapshots {
     /** How many times as large as the log behind its last snapshot a large state may be, so that snapshots cost little beside what they follow. */
     private static final int STATE_PER_LOG = 2;
 
-    /** The estimated heap of a record in the log beside its payload, which it may keep twice: as bytes, and decoded. */
-    private static final int RECORD_BYTES = 400;
+    /** The estimated heap of a record in the log, without its payload. */
+    private static final int RECORD_BYTES = 112;
+
+    /** The estimated heap of a decoded transaction, without its copy of the payload. */
+    private static final int DECODED_BYTES = 288;
+
+    /** How many records may have their decoded transaction at the same time. */
+    private static final int MAX_DECODED = Leadership.MAX_OUTSTANDING + Replica.DECODED_RECORDS;
 
     /** How long to wait after the storage could not keep one. */
     private static final int PAUSE_TICKS = 600;
@@ -87,8 +93,9 @@ final class Snapshots {
         return writer != null || storing;
     }
 
+    /** Estimates the heap of a part of the log. Payloads count twice, because a few decoded records may have most of the bytes. */
     private static long heapOf(long records, long payloadBytes) {
-        return records * RECORD_BYTES + 2 * payloadBytes;
+        return records * RECORD_BYTES + Math.min(records, MAX_DECODED) * DECODED_BYTES + 2 * payloadBytes;
     }
 
     /** Returns whether the log takes so much that a leader should wait for the snapshot under way, which lets it drop a part. */

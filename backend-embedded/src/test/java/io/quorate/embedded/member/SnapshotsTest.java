@@ -188,6 +188,20 @@ class SnapshotsTest {
         assertThat(taken(snapshots)).containsExactly(11L, 21L, 31L);
     }
 
+    /** The log may take 16 MiB. A record of 25 bytes takes about 110, and about 450 if it is decoded as well. */
+    @Test
+    void isTakenWhenALongLogFillsItsShareOfTheHeap() {
+        Snapshots snapshots = snapshots(Integer.MAX_VALUE, Long.MAX_VALUE, 256 << 20);
+        while (index < 60_000) {
+            overwrite(0);
+        }
+        assertThat(taken(snapshots)).isEmpty();
+        while (index < 90_000) {
+            overwrite(0);
+        }
+        assertThat(taken(snapshots)).containsExactly(90_000L);
+    }
+
     /** A second snapshot at the same index would replace nothing, and the storage refuses it. */
     @Test
     void isNotTakenAgainForRecordsThatAreNotCommitted() {
