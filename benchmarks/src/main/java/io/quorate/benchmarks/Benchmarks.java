@@ -34,6 +34,9 @@ public final class Benchmarks {
 
     private static final int FLOOR_WARM_UP_SECONDS = 20;
 
+    /** How many times as long the rows of growth run. In a short round, a member with a large state would finish its snapshots during the pause that follows. */
+    private static final int GROWTH_FACTOR = 6;
+
     private final Results results = new Results();
     private final List<String> names = new ArrayList<>();
     private int rounds = 5;
@@ -172,7 +175,7 @@ public final class Benchmarks {
 
     private void measure(WorkerProcess worker, Row row, int round) throws InterruptedException {
         Processes.awaitIdle();
-        worker.measure(row, seconds).ifPresent(figure -> {
+        worker.measure(row, row.isGrowth() ? GROWTH_FACTOR * seconds : seconds).ifPresent(figure -> {
             results.add(worker.subject, row, figure);
             System.out.printf(
                     "round %d, %s, %s: %s %s%n",

@@ -88,7 +88,7 @@ record Section(String title, String note, int warmUpSeconds, List<Subject> subje
                     EnumSet.of(Row.HEAP)),
             new Section(
                     "Growth of three durable members over TCP",
-                    "Writes to random entries, 1,000 in flight. The ratio compares a row with the first one.",
+                    "Writes to random entries, 1,000 in flight. Each round is long enough to include snapshots. The ratio compares a row with the first one.",
                     60,
                     List.of(QUORATE),
                     EnumSet.range(Row.ENTRIES_1000, Row.ENTRIES_MILLION)),
