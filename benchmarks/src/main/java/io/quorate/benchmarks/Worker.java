@@ -158,11 +158,13 @@ final class Worker {
      * Returns the mean of many measurements with writes between them. The log that a member keeps in memory grows and is cut again, so a single measurement
      * would depend on its moment.
      */
-    private static double usedHeap(Client client) {
+    private static double usedHeap(Client client) throws InterruptedException {
         write(client, WRITES_TO_FILL_LOG);
         long sum = 0;
         for (int i = 0; i < HEAP_SAMPLES; i++) {
             write(client, WRITES_TO_FILL_LOG / HEAP_SAMPLES);
+            // A snapshot under way holds a second copy of the entries, and a longer log.
+            Processes.awaitIdle();
             System.gc();
             sum += Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
         }
