@@ -2,6 +2,7 @@ package io.quorate.embedded.member;
 
 import io.quorate.embedded.transport.PeerMessage;
 import io.quorate.embedded.tree.Limit;
+import io.quorate.embedded.tree.Prefetcher;
 import io.quorate.embedded.tree.Request;
 import io.quorate.embedded.tree.Result;
 import io.quorate.embedded.tree.SessionView;
@@ -12,7 +13,9 @@ import io.quorate.embedded.tree.Verdict;
 import io.quorate.embedded.zab.Event;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -52,6 +55,7 @@ final class Leadership {
     private final Member member;
     private final Serving serving;
     private final TxnCodec codec = new TxnCodec();
+    private final Prefetcher prefetcher = new Prefetcher();
     private final SessionExpiry expiry;
     private final DigestAudit audit;
     private final ArrayDeque<Incoming> requests = new ArrayDeque<>();
@@ -74,11 +78,10 @@ final class Leadership {
     private @Nullable Validator validator;
     private boolean draining;
 
-    /**
-     * The session whose sign of life is not noted yet, 0 if there is none. A session that sends many requests is noted once for all of
-     * them.
-     */
-    private long heard;
+    /** The sessions whose signs of life are not noted yet. They share one reading of the clock, after their messages. */
+    private long[] heard = new long[16];
+
+    private int heardCount;
 
     private long lastTicket;
     private long reapIndex;
@@ -156,10 +159,7 @@ final class Leadership {
         if (draining) {
             return;
         }
-        if (heard != operation.session()) {
-            noteHeard();
-            heard = operation.session();
-        }
+        heardOf(operation.session());
         long weight = operation.weight();
         if (requestBytes + weight > maxBytes && !(operation instanceof Request.Dequeue)) {
             Result why = new Result.LimitExceeded(Limit.WAITING_BYTES, 0, maxBytes, requestBytes + weight);
@@ -174,15 +174,23 @@ final class Leadership {
         }
     }
 
-    private void noteHeard() {
-        if (heard != 0) {
-            heardOf(heard);
-            heard = 0;
+    private void heardOf(long session) {
+        if (heardCount == heard.length) {
+            heard = Arrays.copyOf(heard, 2 * heardCount);
+        }
+        if (heardCount == 0 || heard[heardCount - 1] != session) {
+            heard[heardCount++] = session;
         }
     }
 
-    private void heardOf(long session) {
-        expiry.heardOf(session, monotonicNanos.getAsLong());
+    private void noteHeard() {
+        if (heardCount > 0) {
+            long now = monotonicNanos.getAsLong();
+            for (int i = 0; i < heardCount; i++) {
+                expiry.heardOf(heard[i], now);
+            }
+            heardCount = 0;
+        }
     }
 
     /** Ends a session as if it had been silent for too long. */
@@ -230,6 +238,7 @@ final class Leadership {
         }
         asked.forEach(next -> unproven.add(begin(next.connection(), next.message())));
         asked.clear();
+        noteHeard();
         long ticket = ++lastTicket;
         rounds.put(ticket, unproven);
         unproven = new ArrayList<>();
@@ -285,12 +294,16 @@ final class Leadership {
             return false;
         }
         long last = 0;
+        int taken = 0;
         int count = 0;
         long bytes = 0;
         long now = wallMillis.getAsLong();
         judge.limitTo(member.stateLimit());
         codec.use(member.format());
         while (next != 0 && !requests.isEmpty() && count < MAX_BATCH && bytes < maxBatchBytes) {
+            if (taken++ % Prefetcher.GROUP == 0 && requests.size() > 1 && Prefetcher.helps(member.state())) {
+                prefetch();
+            }
             Incoming incoming = requests.remove();
             requestBytes -= incoming.weight();
             Verdict verdict = judge.validate(incoming.request(), next, now);
@@ -318,6 +331,14 @@ final class Leadership {
         // The round that proves the answers travels with the proposals.
         boolean unused = beginRound();
         return true;
+    }
+
+    private void prefetch() {
+        Iterator<Incoming> next = requests.iterator();
+        for (int i = 0; i < Prefetcher.GROUP && next.hasNext(); i++) {
+            prefetcher.add(next.next().request());
+        }
+        prefetcher.load(member.state());
     }
 
     private void forgetApplied() {

@@ -1,5 +1,6 @@
 package io.quorate.embedded.member;
 
+import io.quorate.embedded.tree.Prefetcher;
 import io.quorate.embedded.tree.SnapshotLoader;
 import io.quorate.embedded.tree.StateMachine;
 import io.quorate.embedded.tree.Txn;
@@ -8,6 +9,8 @@ import io.quorate.embedded.zab.LogPoint;
 import io.quorate.embedded.zab.LogRecord;
 import io.quorate.embedded.zab.RecordType;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +26,15 @@ final class Replica {
      */
     static final int DECODED_RECORDS = 2_048;
 
+    /** The largest size of the payloads of those records. */
+    static final int DECODED_PAYLOAD_BYTES = 2 << 20;
+
+    /** The size of the payloads after which a group of records ends. Decoding copies them. */
+    private static final int GROUP_BYTES = 64 * 1024;
+
+    private final Prefetcher prefetcher = new Prefetcher();
+    private final ArrayDeque<LogRecord> decoded = new ArrayDeque<>();
+    private long decodedBytes;
     private StateMachine state = new StateMachine();
     private LogTail tail = new LogTail(LogPoint.GENESIS, List.of());
     private @Nullable StateMachine installing;
@@ -58,21 +70,51 @@ final class Replica {
 
     /** Applies committed records, and reports each transaction with its index right after it was applied. */
     void apply(long applied, long through, ObjLongConsumer<Txn> listener) {
-        for (long index = applied + 1; index <= through; index++) {
-            listener.accept(apply(tail.get(index)), index);
-            if (index - DECODED_RECORDS > tail.base().index()) {
-                tail.get(index - DECODED_RECORDS).forgetContent();
+        long index = applied;
+        while (index < through) {
+            for (Txn txn : nextGroup(index + 1, through)) {
+                LogRecord record = tail.get(++index);
+                apply(record, txn);
+                listener.accept(txn, index);
+                if (record.content() != null) {
+                    keepDecoded(record);
+                }
             }
         }
     }
 
-    private Txn apply(LogRecord record) {
-        Txn txn = record.type() == RecordType.TXN ? decode(record) : new Txn.NoOp();
+    private void keepDecoded(LogRecord applied) {
+        decoded.add(applied);
+        decodedBytes += applied.payload().length;
+        while (decoded.size() > DECODED_RECORDS || decodedBytes > DECODED_PAYLOAD_BYTES) {
+            LogRecord oldest = decoded.remove();
+            decodedBytes -= oldest.payload().length;
+            oldest.forgetContent();
+        }
+    }
+
+    /** Decodes the first few records of a range, and prefetches the part of the state that they change. */
+    private List<Txn> nextGroup(long from, long through) {
+        long last = Math.min(through, from + Prefetcher.GROUP - 1);
+        List<Txn> group = new ArrayList<>((int) (last - from + 1));
+        long bytes = 0;
+        for (long index = from; index <= last && bytes < GROUP_BYTES; index++) {
+            LogRecord record = tail.get(index);
+            group.add(record.type() == RecordType.TXN ? decode(record) : new Txn.NoOp());
+            bytes += record.payload().length;
+        }
+        if (group.size() > 1 && Prefetcher.helps(state)) {
+            group.forEach(prefetcher::add);
+            prefetcher.load(state);
+        }
+        return group;
+    }
+
+    private void apply(LogRecord record, Txn txn) {
         state.apply(record.index(), txn);
         if (record.type() != RecordType.TXN) {
             state.setRoster(state.roster().after(record));
         }
-        return txn;
     }
 
     private static Txn decode(LogRecord record) {

@@ -18,11 +18,14 @@ final class Snapshots {
     /** How much of a snapshot is written at a time. It takes a few microseconds, which may delay a write of a client. */
     private static final int PIECE_BYTES = 1024;
 
-    /** How many times as large as the log behind its last snapshot a large state may be, so that snapshots cost little beside what they follow. */
-    private static final int STATE_PER_LOG = 2;
+    /** How many times the bytes of the log a large state may have before a snapshot is due. The estimate of a state counts its objects, too. */
+    private static final int STATE_PER_LOG_BYTES = 2;
 
-    /** The estimated heap of a record in the log, without its payload. */
-    private static final int RECORD_BYTES = 112;
+    /** Of a long log between two snapshots, the member keeps only one part in so many. */
+    private static final int PARTS_OF_LONG_LOG = 4;
+
+    /** The heap of a record in the log without its payload: the object, an array header, and a slot in the list. */
+    private static final int RECORD_BYTES = 88;
 
     /** The estimated heap of a decoded transaction, without its copy of the payload. */
     private static final int DECODED_BYTES = 288;
@@ -93,9 +96,9 @@ final class Snapshots {
         return writer != null || storing;
     }
 
-    /** Estimates the heap of a part of the log. Payloads count twice, because a few decoded records may have most of the bytes. */
+    /** Estimates the heap of a part of the log. {@link Replica} and the window of proposals limit the decoded copies of payloads. */
     private static long heapOf(long records, long payloadBytes) {
-        return records * RECORD_BYTES + Math.min(records, MAX_DECODED) * DECODED_BYTES + 2 * payloadBytes;
+        return records * RECORD_BYTES + Math.min(records, MAX_DECODED) * DECODED_BYTES + payloadBytes;
     }
 
     /** Returns whether the log takes so much that a leader should wait for the snapshot under way, which lets it drop a part. */
@@ -121,15 +124,18 @@ final class Snapshots {
         long bytes = replica.tail().appendedBytes() - last.appendedBytes();
         // Records that are not committed yet are in the log, but in no snapshot.
         return records > 0
-                && ((records >= afterRecords && records >= state.nodes() / STATE_PER_LOG)
-                        || (bytes >= afterBytes && bytes >= state.totalBytes() / STATE_PER_LOG)
+                && ((records >= afterRecords && records >= state.nodes())
+                        || (bytes >= afterBytes && bytes >= state.totalBytes() / STATE_PER_LOG_BYTES)
                         || heapOf(records, bytes) >= maxLogBytes);
     }
 
     private void store() {
-        // The log keeps one snapshot's distance, so that a follower that lags a little needs no snapshot.
         LogTail tail = replica.tail();
-        LogPoint base = tail.pointAt(Math.max(tail.base().index(), last.point().index()));
+        long index = present.point().index();
+        // The log keeps records before the snapshot, so that a follower that lags a little needs no snapshot.
+        long interval = index - last.point().index();
+        long kept = Math.max(Math.min(interval, afterRecords), interval / PARTS_OF_LONG_LOG);
+        LogPoint base = tail.pointAt(Math.max(tail.base().index(), index - kept));
         storing = true;
         store.keepSnapshot(present.point(), present.digest(), base, List.copyOf(chunks));
         drop();

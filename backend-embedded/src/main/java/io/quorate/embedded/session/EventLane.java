@@ -24,6 +24,11 @@ public interface EventLane extends Scheduler {
          * @param name what it is called in messages and, if it has one, its thread
          */
         EventLane open(String name);
+
+        /** Runs code that offers tasks to many lanes. The threads that the lanes share wake after it, instead of once for each lane. */
+        default void offerTogether(Runnable offers) {
+            offers.run();
+        }
     }
 
     /** Returns the name. */

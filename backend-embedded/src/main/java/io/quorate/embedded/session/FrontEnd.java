@@ -144,7 +144,11 @@ public final class FrontEnd {
 
     /** Hands the results so far over to the lanes. The loop calls this. */
     public void handOver() {
-        outboxes.forEach(LaneOutbox::handOver);
+        if (outboxes.size() > 1) {
+            lanes.offerTogether(() -> outboxes.forEach(LaneOutbox::handOver));
+        } else {
+            outboxes.forEach(LaneOutbox::handOver);
+        }
         outboxes.clear();
     }
 

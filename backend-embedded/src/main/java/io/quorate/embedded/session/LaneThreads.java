@@ -63,6 +63,21 @@ public final class LaneThreads implements EventLane.Factory {
         return new SharedLane(name, this);
     }
 
+    @Override
+    public void offerTogether(Runnable offers) {
+        // A thread that is signalled wakes only when the lock is free.
+        lock.lock();
+        try {
+            offers.run();
+            // It also counts as idle until then, so dispatch has added no thread.
+            if (isBehind()) {
+                addThread();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** Adds a thread if a lane has waited for one since the last call. The loop calls this at each tick. */
     public void tick() {
         lock.lock();
@@ -92,12 +107,16 @@ public final class LaneThreads implements EventLane.Factory {
             }
             if (idle > 0) {
                 ready.signal();
-            } else if (threads.isEmpty() || (waiting.size() > BACKLOG && threads.size() < parallelism)) {
+            } else if (threads.isEmpty() || isBehind()) {
                 addThread();
             }
         } finally {
             lock.unlock();
         }
+    }
+
+    private boolean isBehind() {
+        return waiting.size() > BACKLOG && threads.size() < parallelism;
     }
 
     /** Adds a thread. If the process can start none now, {@link #tick} tries again for as long as a lane waits. */

@@ -112,12 +112,11 @@ final class Digest {
                 + session.opening.timeoutMillis() * K1
                 + session.opening.timeMillis() * K2
                 + session.lastOperation() * K3
-                + session.acknowledged * K4
+                + session.acknowledged() * K4
                 + session.identityHash);
-        long operation = session.acknowledged;
-        for (Verdict.Answer answer : session.answers) {
-            operation++;
-            sum += mix(session.id * K6 + operation * K7 + answer.index() * K8 + AnswerCodec.hash(answer.result()) * K9);
+        for (long operation = session.acknowledged() + 1; operation <= session.lastOperation(); operation++) {
+            long result = AnswerCodec.hash(session.result(operation));
+            sum += mix(session.id * K6 + operation * K7 + session.index(operation) * K8 + result * K9);
         }
         return sum;
     }

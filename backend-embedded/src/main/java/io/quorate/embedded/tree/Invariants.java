@@ -11,7 +11,7 @@ import java.util.Set;
  * Checks the invariants of a state from scratch.
  *
  * <ol>
- *   <li>Each child is found by its name, is linked to its parent and follows the previous one in creation order. Their
+ *   <li>Each child is found by its path, is linked to its parent and follows the previous one in creation order. Their
  *       number is the parent's count.
  *   <li>{@code czxid <= mzxid} and {@code czxid <= pzxid}. Neither is above the applied index, and {@code pzxid} is at
  *       least the {@code czxid} of each child.
@@ -38,6 +38,7 @@ final class Invariants {
     void check() {
         checkNode(state.tree.root);
         hold(nodes == state.tree.nodes, "there are " + nodes + " nodes, not " + state.tree.nodes);
+        hold(nodes == state.tree.byPath.size() + 1, "the index has nodes that are not in the tree");
         hold(bytes == state.tree.bytes, "the nodes have " + bytes + " bytes, not " + state.tree.bytes);
         hold(digest == state.tree.digest(), "the digest of the nodes is out of date");
         hold(spent.equals(state.tree.spentContainers), "the set of spent containers is out of date");
@@ -69,7 +70,7 @@ final class Invariants {
         Znode elder = null;
         for (Znode child = node.firstChild(); child != null; child = child.next) {
             hold(child.parent == node && child.previous == elder, child, "it is not linked to its parent and siblings");
-            hold(node.child(child.name, 0, child.name.length()) == child, child, "it is not found by its name");
+            hold(state.tree.find(child.path()) == child, child, "it is not found by its path");
             hold(
                     elder == null || Children.CREATION_ORDER.compare(elder, child) < 0,
                     child,

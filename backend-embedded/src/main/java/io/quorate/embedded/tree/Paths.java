@@ -5,7 +5,7 @@ import io.quorate.Key;
 /**
  * Handles paths of nodes as strings, in the canonical form of a {@link Key}: with a leading slash.
  *
- * <p>{@link Key} checks the full grammar. This class only checks the structure that a walk over the tree relies on.
+ * <p>{@link Key} checks the full grammar. This class only checks the structure that the tree relies on.
  */
 final class Paths {
 

@@ -9,7 +9,7 @@ import java.util.Set;
 final class PendingSession {
 
     final long id;
-    final byte[] password;
+    final Txn.OpenSession opening;
 
     /** The answers of the last operations, which the applied state does not have yet. */
     final ArrayDeque<Verdict.Answer> answers = new ArrayDeque<>(2);
@@ -29,16 +29,16 @@ final class PendingSession {
     long ephemeralPathBytes;
 
     /** Creates a session that a pending proposal opens. */
-    PendingSession(long id, byte[] password) {
+    PendingSession(long id, Txn.OpenSession opening) {
         this.id = id;
-        this.password = password;
+        this.opening = opening;
     }
 
     /** Creates a copy of an applied session. */
     PendingSession(SessionRecord record) {
-        this(record.id, record.opening.password());
+        this(record.id, record.opening);
         lastOperation = record.lastOperation();
-        acknowledged = record.acknowledged;
+        acknowledged = record.acknowledged();
         ephemerals = record.ephemerals.size();
         ephemeralPathBytes = record.ephemeralPathBytes;
     }

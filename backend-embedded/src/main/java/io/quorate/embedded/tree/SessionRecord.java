@@ -1,11 +1,16 @@
 package io.quorate.embedded.tree;
 
-import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
-/** A session with its nodes and the results that its client has not acknowledged. */
+/**
+ * A session with its nodes and the answers that its client has not acknowledged.
+ *
+ * <p>The answers are in two ring buffers, at the positions of their operations. A successful write stores no reference there. The garbage
+ * collector would have to track it, on each member and for each session.
+ */
 final class SessionRecord {
 
     final long id;
@@ -14,10 +19,6 @@ final class SessionRecord {
     final Set<Znode> ephemerals = new LinkedHashSet<>();
 
     long ephemeralPathBytes;
-    long acknowledged;
-
-    /** The answers of the operations after the acknowledged one, whose numbers have no gaps. */
-    final ArrayDeque<Verdict.Answer> answers = new ArrayDeque<>(2);
 
     /** This session's part of the table's sum, unless it is {@link #unsummed}. */
     long summed;
@@ -28,21 +29,85 @@ final class SessionRecord {
     /** The number of the last snapshot that contains this session. */
     int snapshot;
 
-    SessionRecord(long id, Txn.OpenSession opening) {
+    private long acknowledged;
+    private long lastOperation;
+    private long[] indexes = new long[4];
+
+    /** The results, with {@code null} for {@link Result.Done}. */
+    private @Nullable Result[] results = new Result[indexes.length];
+
+    /** Creates a session whose client has acknowledged all its operations so far. */
+    SessionRecord(long id, Txn.OpenSession opening, long acknowledged) {
         this.id = id;
         this.opening = opening;
         this.identityHash = Digest.identity(opening.password(), opening.ownerName());
+        this.acknowledged = acknowledged;
+        this.lastOperation = acknowledged;
+    }
+
+    long acknowledged() {
+        return acknowledged;
     }
 
     long lastOperation() {
-        return acknowledged + answers.size();
+        return lastOperation;
     }
 
     /** Returns the answer of an operation, or empty if the operation is unknown or acknowledged. */
     Optional<Verdict.Answer> answer(long operation) {
-        return operation <= acknowledged
+        return operation <= acknowledged || operation > lastOperation
                 ? Optional.empty()
-                : answers.stream().skip(operation - acknowledged - 1).findFirst();
+                : Optional.of(new Verdict.Answer(index(operation), result(operation)));
+    }
+
+    /** Returns the index of an operation that is not acknowledged. */
+    long index(long operation) {
+        return indexes[slot(operation, indexes.length)];
+    }
+
+    /** Returns the result of an operation that is not acknowledged. */
+    Result result(long operation) {
+        Result result = results[slot(operation, indexes.length)];
+        return result == null ? Result.Done.INSTANCE : result;
+    }
+
+    /** Stores the answer of the next operation. */
+    void addAnswer(long index, Result result) {
+        if (lastOperation - acknowledged == indexes.length) {
+            grow();
+        }
+        int slot = slot(++lastOperation, indexes.length);
+        indexes[slot] = index;
+        results[slot] = result instanceof Result.Done ? null : result;
+    }
+
+    /** Forgets the answers up to an operation. */
+    void acknowledge(long operation) {
+        while (acknowledged < operation) {
+            results[slot(++acknowledged, indexes.length)] = null;
+        }
+    }
+
+    private void grow() {
+        int length = 2 * indexes.length;
+        long[] moreIndexes = new long[length];
+        @Nullable Result[] moreResults = new Result[length];
+        for (long operation = acknowledged + 1; operation <= lastOperation; operation++) {
+            moreIndexes[slot(operation, length)] = index(operation);
+            moreResults[slot(operation, length)] = results[slot(operation, indexes.length)];
+        }
+        indexes = moreIndexes;
+        results = moreResults;
+    }
+
+    private static int slot(long operation, int length) {
+        return (int) operation & (length - 1);
+    }
+
+    /** Loads what a write needs, see {@link Prefetcher}. */
+    long touch() {
+        int slot = slot(lastOperation, indexes.length);
+        return opening.timeMillis() + indexes[slot] + ephemerals.size() + (results[slot] == null ? 0 : 1);
     }
 
     SessionView view() {

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * All sessions with their digest.
  *
- * <p>As in {@link ZnodeTree}, a changed session leaves the sum, and is hashed again when a caller asks for the digest.
- * Its client has acknowledged most results by then.
+ * <p>As in {@link ZnodeTree}, a changed session leaves the sum, and is hashed again when a caller asks for the digest,
+ * or when enough changed sessions have accumulated.
  */
 final class SessionTable {
 
@@ -42,9 +42,16 @@ final class SessionTable {
         }
         if (!session.unsummed) {
             sum -= session.summed;
+            if (unsummed.size() == ZnodeTree.MAX_UNSUMMED) {
+                digest();
+            }
             session.unsummed = true;
             unsummed.add(session);
         }
+    }
+
+    int size() {
+        return sessions.size();
     }
 
     Collection<SessionRecord> all() {
@@ -85,10 +92,7 @@ final class SessionTable {
                     + ", which " + operation + " does not follow: this member's state has diverged");
         }
         beforeChange(session);
-        session.answers.addLast(new Verdict.Answer(index, result));
-        while (session.acknowledged < acknowledged) {
-            session.answers.removeFirst();
-            session.acknowledged++;
-        }
+        session.addAnswer(index, result);
+        session.acknowledge(acknowledged);
     }
 }

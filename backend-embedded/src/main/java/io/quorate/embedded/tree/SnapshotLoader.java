@@ -26,8 +26,6 @@ public final class SnapshotLoader {
     /** Parents some of whose children came out of turn. To sort all children would double the time of loading. */
     private final Set<Children> unsorted = new LinkedHashSet<>();
 
-    private String lastParentPath = "";
-    private Znode lastParent = root;
     private boolean begun;
     private boolean ended;
     private long index;
@@ -109,7 +107,7 @@ public final class SnapshotLoader {
     private void readEnd(BinaryInput input) {
         long nodes = input.number();
         long sessionCount = input.number();
-        int sessionsRead = sessions.all().size();
+        int sessionsRead = sessions.size();
         if (nodes != nodesRead || sessionCount != sessionsRead) {
             throw new MalformedDataException("the snapshot has " + nodes + " nodes and " + sessionCount
                     + " sessions, but " + nodesRead + " and " + sessionsRead + " were read");
@@ -125,14 +123,16 @@ public final class SnapshotLoader {
     }
 
     private void readSession(BinaryInput input) {
-        SessionRecord session = new SessionRecord(input.positive(), TxnCodec.readOpenSession(input));
+        long id = input.positive();
+        Txn.OpenSession opening = TxnCodec.readOpenSession(input);
         long acknowledged = input.number();
-        if (acknowledged < 0 || acknowledged > Long.MAX_VALUE - TreeLimits.HARD_RESULTS) {
-            throw new MalformedDataException("session " + session.id + " has acknowledged " + acknowledged);
+        if (acknowledged < 0 || acknowledged >= Long.MAX_VALUE - TreeLimits.HARD_RESULTS) {
+            throw new MalformedDataException("session " + id + " has acknowledged " + acknowledged);
         }
-        session.acknowledged = acknowledged;
-        session.answers.addAll(input.list(
-                TreeLimits.HARD_RESULTS, each -> new Verdict.Answer(each.positive(), AnswerCodec.readResult(each))));
+        SessionRecord session = new SessionRecord(id, opening, acknowledged);
+        for (int left = input.count(TreeLimits.HARD_RESULTS); left > 0; left--) {
+            session.addAnswer(input.positive(), AnswerCodec.readResult(input));
+        }
         if (sessions.find(session.id) != null) {
             throw new MalformedDataException("session " + session.id + " occurs twice");
         }
@@ -180,19 +180,13 @@ public final class SnapshotLoader {
 
     /** Returns the node of a path. It creates missing parents, whose records are still to come. */
     private Znode place(String path) {
-        if (Paths.isRoot(path)) {
-            return root;
-        }
-        String parentPath = Paths.parent(path);
-        // Most nodes follow a sibling, whose parent is known.
-        Znode parent = parentPath.equals(lastParentPath) ? lastParent : place(parentPath);
-        lastParentPath = parentPath;
-        lastParent = parent;
-        Znode present = parent.child(path, path.lastIndexOf('/') + 1, path.length());
+        Znode present = tree.find(path);
         if (present != null) {
             return present;
         }
+        Znode parent = place(Paths.parent(path));
         Znode child = new Znode(parent, Paths.name(path), NodeKind.PERSISTENT);
+        tree.byPath.add(path, child);
         child.czxid = Znode.UNREAD;
         parent.childrenForChange().append(child);
         return child;

@@ -185,11 +185,11 @@ public final class SnapshotWriter implements AutoCloseable {
         output.octet(SESSION);
         output.number(session.id);
         TxnCodec.writeOpenSession(output, session.opening);
-        output.number(session.acknowledged);
-        output.number(session.answers.size());
-        for (Verdict.Answer answer : session.answers) {
-            output.number(answer.index());
-            AnswerCodec.writeResult(output, answer.result());
+        output.number(session.acknowledged());
+        output.number(session.lastOperation() - session.acknowledged());
+        for (long operation = session.acknowledged() + 1; operation <= session.lastOperation(); operation++) {
+            output.number(session.index(operation));
+            AnswerCodec.writeResult(output, session.result(operation));
         }
     }
 

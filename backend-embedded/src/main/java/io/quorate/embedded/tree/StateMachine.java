@@ -66,7 +66,7 @@ public final class StateMachine {
         if (txn instanceof Txn.Write write) {
             applyWrite(index, write);
         } else if (txn instanceof Txn.OpenSession open) {
-            sessions.add(new SessionRecord(index, open));
+            sessions.add(new SessionRecord(index, open, 0));
         } else {
             txn.changes().forEach(deletion -> delete(index, deletion.path()));
             if (txn instanceof Txn.CloseSession close) {

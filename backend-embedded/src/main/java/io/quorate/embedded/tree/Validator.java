@@ -114,10 +114,12 @@ public final class Validator {
         if (count > limits.sessions()) {
             return refused(new Result.LimitExceeded(Limit.SESSIONS, 0, limits.sessions(), count));
         }
-        pending.add(new Draft(pending, limits, index, new PendingSession(index, open.password())));
+        Txn.OpenSession opening =
+                new Txn.OpenSession(open.password(), open.timeoutMillis(), open.ownerName(), nowMillis);
+        pending.add(new Draft(pending, limits, index, new PendingSession(index, opening)));
         pending.sessionCount++;
         sessions.put(password, index);
-        return new Txn.OpenSession(open.password(), open.timeoutMillis(), open.ownerName(), nowMillis);
+        return opening;
     }
 
     private Verdict judgeCloseSession(Request.CloseSession close, PendingSession session, long index, long nowMillis) {
@@ -126,7 +128,7 @@ public final class Validator {
             require(draft.delete(0, path, Op.ANY_REVISION));
         }
         session.closedAt = index;
-        sessions.remove(ByteBuffer.wrap(session.password), session.id);
+        sessions.remove(ByteBuffer.wrap(session.opening.password()), session.id);
         connections.remove(session.id);
         pending.add(draft);
         pending.sessionCount--;

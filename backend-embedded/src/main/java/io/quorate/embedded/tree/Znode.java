@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 final class Znode {
 
     /**
-     * The estimated heap of a node without its name and value: the object, two array headers, and its slot in a hash
-     * table.
+     * The estimated heap of a node without its name and value: the object, two array headers, and its slot in the
+     * index.
      */
     static final int OVERHEAD_BYTES = 180;
 
@@ -108,9 +108,17 @@ final class Znode {
         spareBytes = (byte) (array.length - value.length);
     }
 
-    @Nullable
-    Znode child(String path, int start, int end) {
-        return children == null ? null : children.find(path, start, end);
+    /** Returns whether this node has a path. */
+    boolean isAt(String path) {
+        int end = path.length();
+        for (Znode node = this; node.parent != null; node = node.parent) {
+            int slash = end - node.name.length() - 1;
+            if (slash < 0 || path.charAt(slash) != '/' || !path.startsWith(node.name, slash + 1)) {
+                return false;
+            }
+            end = slash;
+        }
+        return end == 0;
     }
 
     int childCount() {

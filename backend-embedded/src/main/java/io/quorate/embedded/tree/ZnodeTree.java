@@ -11,18 +11,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * All nodes, with their number, size and digest.
  *
- * <p>A lookup takes time in proportion to the depth of the path. {@link #create}, {@link #update}, {@link
- * #permit} and {@link #delete} maintain the totals, and notify the current snapshot before they change a node.
+ * <p>{@link #create}, {@link #update}, {@link #permit} and {@link #delete} maintain the index and the totals, and notify the current snapshot
+ * before they change a node.
  *
  * <p>The digest is a sum of hashes, and callers ask for it about once in a thousand transactions. A changed node
- * therefore leaves the sum. It is hashed again when a caller asks, or when many changed nodes have accumulated.
+ * therefore leaves the sum. It is hashed again when a caller asks, or when enough changed nodes have accumulated.
  */
 final class ZnodeTree {
 
-    /** The largest number of nodes outside the sum. Deleted ones stay in memory until the sum is complete. */
-    private static final int MAX_UNSUMMED = 1024;
+    /** The largest number of nodes outside the sum. It is so small that they are still in the processor's cache when they are hashed. */
+    static final int MAX_UNSUMMED = 64;
 
     final Znode root = new Znode(null, "", NodeKind.PERSISTENT);
+
+    /** All nodes except the root. */
+    final NodeIndex byPath = new NodeIndex();
+
     private final List<Znode> unsummed = new ArrayList<>();
     final Set<Znode> spentContainers = new LinkedHashSet<>();
     final Set<Znode> ttlNodes = new LinkedHashSet<>();
@@ -58,34 +62,20 @@ final class ZnodeTree {
 
     @Nullable
     Znode find(String path) {
-        return Paths.isRoot(path) ? root : walk(path, path.length());
-    }
-
-    /** Returns the node of the first {@code end} characters of a path. */
-    private @Nullable Znode walk(String path, int end) {
-        Znode node = root;
-        int start = 1;
-        while (node != null && start < end) {
-            int slash = path.indexOf('/', start);
-            int stop = slash < 0 || slash > end ? end : slash;
-            node = node.child(path, start, stop);
-            start = stop + 1;
-        }
-        return node;
+        return Paths.isRoot(path) ? root : byPath.find(path);
     }
 
     /** Creates a node. The owner is a session or a time to live, depending on the kind. */
     Znode create(long index, long timeMillis, NodeChange.Created change, long owner) {
         String path = change.path();
-        int slash = path.lastIndexOf('/');
-        Znode parent = walk(path, slash);
+        Znode parent = find(Paths.parent(path));
         if (parent == null) {
             throw diverged(path, "has no parent");
         }
-        if (parent.child(path, slash + 1, path.length()) != null) {
+        if (find(path) != null) {
             throw diverged(path, "exists");
         }
-        Znode node = new Znode(parent, path.substring(slash + 1), change.kind());
+        Znode node = new Znode(parent, Paths.name(path), change.kind());
         node.setData(change.data());
         node.czxid = index;
         node.mzxid = index;
@@ -105,6 +95,7 @@ final class ZnodeTree {
         if (parent.kind == NodeKind.CONTAINER) {
             spentContainers.remove(parent);
         }
+        byPath.add(path, node);
         add(node);
         node.shareAccess();
         return node;
@@ -151,6 +142,7 @@ final class ZnodeTree {
         node.unsummed = false;
         beforeChange(parent);
         Children siblings = parent.childrenForChange();
+        byPath.remove(path, node);
         siblings.remove(node);
         siblings.cversion++;
         parent.pzxid = index;

@@ -56,8 +56,9 @@
  *       tree. When a leadership ends, the leader drops one object.
  *   <li>A snapshot saves a node before it changes, and the tree is not copied on write. This needs one walk over a mutable tree,
  *       costs nothing while no snapshot is in progress, and otherwise at most the records of the changed nodes.
- *   <li>Children are a list in creation order with a hash table, not a sorted map. A listing needs no sorting, and a
+ *   <li>Children are a list in creation order, not a sorted map. A listing needs no sorting, and a
  *       queue stays in order even when its sequence numbers wrap around.
+ *   <li>One hash table finds all nodes by their paths. In a large state, each step of a walk from the root would wait for the main memory.
  * </ul>
  */
 @NullMarked

@@ -9,9 +9,10 @@ import io.quorate.embedded.zab.LogRecord;
 import io.quorate.embedded.zab.ProposedRecords;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** How long the log keeps decoded transactions. */
+/** How a replica applies its log, and how long it keeps decoded transactions. */
 class ReplicaTest {
 
     private static final int RECORDS = 2 * Replica.DECODED_RECORDS;
@@ -44,6 +45,37 @@ class ReplicaTest {
         assertThat(log)
                 .filteredOn(record -> record.content() != null)
                 .isEqualTo(log.subList(RECORDS - Replica.DECODED_RECORDS, RECORDS));
+    }
+
+    @Test
+    void fewLargeRecordsStayDecoded() {
+        List<LogRecord> large = new ArrayList<>();
+        LogPoint end = LogPoint.GENESIS;
+        while (large.size() < 10) {
+            large.add(ProposedRecords.after(end, new byte[Replica.DECODED_PAYLOAD_BYTES / 4], new Txn.NoOp()));
+            end = large.get(large.size() - 1).point();
+        }
+        Replica replica = new Replica();
+        replica.tail().append(large);
+
+        replica.apply(0, large.size(), (txn, index) -> {});
+
+        assertThat(large).filteredOn(record -> record.content() != null).isEqualTo(large.subList(6, 10));
+    }
+
+    /** The replica decodes records in groups, and must neither apply one early nor pass the commit index. */
+    @Test
+    void listenerSeesTheStateRightAfterEachRecord() {
+        Replica replica = new Replica();
+        replica.tail().append(log);
+        List<Long> seen = new ArrayList<>();
+
+        replica.apply(0, 1_000, (txn, index) -> {
+            assertThat(txn).isSameAs(log.get((int) index - 1).content());
+            seen.add(replica.state().appliedIndex());
+        });
+
+        assertThat(seen).isEqualTo(LongStream.rangeClosed(1, 1_000).boxed().toList());
     }
 
     @Test

@@ -128,20 +128,29 @@ class SnapshotsTest {
     }
 
     @Test
-    void ofALargeStateIsTakenAfterHalfAsManyRecordsAsItHasNodes() {
+    void ofALargeStateIsTakenAfterAsManyRecordsAsItHasNodes() {
+        Snapshots snapshots = snapshotOfAThousandNodes();
+        while (index < 1_999) {
+            overwrite(0);
+        }
+        assertThat(taken(snapshots)).containsExactly(1_000L);
+        overwrite(0);
+        assertThat(taken(snapshots)).containsExactly(1_000L, 2_000L);
+    }
+
+    @Test
+    void ofALargeStateLeavesAQuarterOfTheLog() {
+        snapshotOfAThousandNodes();
+        assertThat(replica.tail().base().index()).isEqualTo(750);
+    }
+
+    private Snapshots snapshotOfAThousandNodes() {
         Snapshots snapshots = snapshots(10, Long.MAX_VALUE);
-        for (int i = 2; i <= 1_000; i++) {
+        while (index < 1_000) {
             create(0);
         }
         assertThat(taken(snapshots)).containsExactly(1_000L);
-        for (int i = 1_001; i < 1_950; i++) {
-            create(0);
-        }
-        assertThat(taken(snapshots)).containsExactly(1_000L);
-        for (int i = 1_950; i < 2_050; i++) {
-            create(0);
-        }
-        assertThat(taken(snapshots)).containsExactly(1_000L, 2_049L);
+        return snapshots;
     }
 
     /** Receives a snapshot of the present state while another one is being written. */
@@ -188,18 +197,18 @@ class SnapshotsTest {
         assertThat(taken(snapshots)).containsExactly(11L, 21L, 31L);
     }
 
-    /** The log may take 16 MiB. A record of 25 bytes takes about 110, and about 450 if it is decoded as well. */
+    /** The log may take 16 MiB. A record of 25 bytes takes about 110, and about 400 if it is decoded as well. */
     @Test
     void isTakenWhenALongLogFillsItsShareOfTheHeap() {
         Snapshots snapshots = snapshots(Integer.MAX_VALUE, Long.MAX_VALUE, 256 << 20);
-        while (index < 60_000) {
-            overwrite(0);
-        }
-        assertThat(taken(snapshots)).isEmpty();
         while (index < 90_000) {
             overwrite(0);
         }
-        assertThat(taken(snapshots)).containsExactly(90_000L);
+        assertThat(taken(snapshots)).isEmpty();
+        while (index < 120_000) {
+            overwrite(0);
+        }
+        assertThat(taken(snapshots)).containsExactly(120_000L);
     }
 
     /** A second snapshot at the same index would replace nothing, and the storage refuses it. */

@@ -313,6 +313,50 @@ final class SharedLaneTest {
     }
 
     @Test
+    void tasksOfferedTogetherStartAfterTheLastOffer() {
+        Thread unused = idleThreadOf(threads);
+        CompletableFuture<Boolean> ran = new CompletableFuture<>();
+
+        threads.offerTogether(() -> {
+            lane.execute(() -> ran.complete(true));
+            assertThat(ran).failsWithin(Duration.ofMillis(100));
+        });
+
+        assertThat(get(ran)).isTrue();
+    }
+
+    /** No tick reaches these threads, so only the backlog can add the second one. */
+    @Test
+    void manyLanesOfferedTogetherGetASecondThread() throws InterruptedException {
+        LaneThreads two = new LaneThreads(timers, loop, 2);
+        Thread unused = idleThreadOf(two);
+        CompletableFuture<Boolean> last = new CompletableFuture<>();
+        try {
+            two.offerTogether(() -> {
+                two.open("blocked").execute(last::join);
+                for (int i = 0; i < 20; i++) {
+                    two.open("other").execute(() -> {});
+                }
+                two.open("last").execute(() -> last.complete(true));
+            });
+
+            assertThat(get(last)).isTrue();
+        } finally {
+            two.close(10_000);
+        }
+    }
+
+    private static Thread idleThreadOf(LaneThreads lanes) {
+        CompletableFuture<Thread> ran = new CompletableFuture<>();
+        lanes.open("first").execute(() -> ran.complete(Thread.currentThread()));
+        Thread thread = get(ran);
+        while (thread.isAlive() && thread.getState() != Thread.State.TIMED_WAITING) {
+            Thread.onSpinWait();
+        }
+        return thread;
+    }
+
+    @Test
     void timerRunsOnTheLaneUnlessItIsCancelled() {
         AtomicBoolean cancelledRan = new AtomicBoolean();
         CompletableFuture<Boolean> onLane = new CompletableFuture<>();

@@ -85,8 +85,8 @@ class DigestTest {
             long id, int timeout, String owner, long openedAt, int passwordByte, int position, long index) {
         byte[] password = new byte[16];
         password[15] = (byte) passwordByte;
-        SessionRecord session = new SessionRecord(id, new Txn.OpenSession(password, timeout, owner, openedAt));
-        session.answers.addLast(new Verdict.Answer(index, new Result.Failed(Result.Reason.NOT_EMPTY, position)));
+        SessionRecord session = new SessionRecord(id, new Txn.OpenSession(password, timeout, owner, openedAt), 0);
+        session.addAnswer(index, new Result.Failed(Result.Reason.NOT_EMPTY, position));
         return session;
     }
 

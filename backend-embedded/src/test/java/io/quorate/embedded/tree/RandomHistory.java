@@ -190,7 +190,7 @@ final class RandomHistory {
         applied.sessions.forEach((id, session) -> {
             SessionRecord found = leader.sessions.get(id);
             assertThat(found.lastOperation()).isEqualTo(session.last());
-            assertThat(found.acknowledged).isEqualTo(session.acknowledged());
+            assertThat(found.acknowledged()).isEqualTo(session.acknowledged());
             assertThat(found.ephemerals).hasSize(applied.owned(id).size());
             session.results()
                     .forEach((operation, answer) ->

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * A snapshot contains the state at exactly one index, even if the state changes meanwhile. The loader refuses anything
@@ -48,6 +49,27 @@ class SnapshotTest {
                 .hasSize(200)
                 .startsWith(key("/n/0"))
                 .endsWith(key("/n/199"));
+    }
+
+    /** A loop up to the largest number would never end. */
+    @Test
+    @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void sessionWhoseNumbersWouldOverflowIsRefused() {
+        BinaryOutput session = new BinaryOutput(16);
+        session.octet(SnapshotWriter.SESSION);
+        session.number(1);
+        TxnCodec.writeOpenSession(session, new Txn.OpenSession(new byte[16], 10_000, "test", 1));
+        session.number(Long.MAX_VALUE - TreeLimits.HARD_RESULTS);
+        session.number(TreeLimits.HARD_RESULTS);
+        for (int i = 0; i < TreeLimits.HARD_RESULTS; i++) {
+            session.number(1);
+            AnswerCodec.writeResult(session, Result.Done.INSTANCE);
+        }
+        byte[] header = new StateMachine().beginSnapshot().take().get(0);
+
+        assertThatThrownBy(() -> load(List.of(header, session.toByteArray())))
+                .isInstanceOf(MalformedDataException.class)
+                .hasMessageContaining("has acknowledged");
     }
 
     /** The log records that set these values are deleted one day. */
