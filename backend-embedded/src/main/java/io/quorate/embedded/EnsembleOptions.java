@@ -190,7 +190,7 @@ public final class EnsembleOptions {
         }
 
         /**
-         * Sets after how many records a member takes a snapshot, or as many as there are nodes if that is more; positive. The
+         * Sets after how many records a member takes a snapshot, or nearly as many as there are nodes if that is more; positive. The
          * default is 10,000 in memory and 50,000 with a directory.
          */
         public Builder snapshotRecords(int value) {

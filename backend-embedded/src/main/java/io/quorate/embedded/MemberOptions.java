@@ -364,7 +364,7 @@ public final class MemberOptions {
         }
 
         /**
-         * Sets after how many records the member takes a snapshot, or as many as there are nodes if that is more; positive,
+         * Sets after how many records the member takes a snapshot, or nearly as many as there are nodes if that is more; positive,
          * 50,000 by default.
          */
         public Builder snapshotRecords(int value) {

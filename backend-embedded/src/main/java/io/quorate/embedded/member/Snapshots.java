@@ -122,9 +122,11 @@ final class Snapshots {
         StateMachine state = replica.state();
         long records = state.appliedIndex() - last.point().index();
         long bytes = replica.tail().appendedBytes() - last.appendedBytes();
+        // The log of a large state grows to about one record for each node, with those that it keeps before the last
+        // snapshot.
         // Records that are not committed yet are in the log, but in no snapshot.
         return records > 0
-                && ((records >= afterRecords && records >= state.nodes())
+                && ((records >= afterRecords && records + afterRecords >= state.nodes())
                         || (bytes >= afterBytes && bytes >= state.totalBytes() / STATE_PER_LOG_BYTES)
                         || heapOf(records, bytes) >= maxLogBytes);
     }

@@ -128,14 +128,14 @@ class SnapshotsTest {
     }
 
     @Test
-    void ofALargeStateIsTakenAfterAsManyRecordsAsItHasNodes() {
+    void ofALargeStateIsTakenAfterAboutOneRecordForEachNode() {
         Snapshots snapshots = snapshotOfAThousandNodes();
-        while (index < 1_999) {
+        while (index < 1_989) {
             overwrite(0);
         }
         assertThat(taken(snapshots)).containsExactly(1_000L);
         overwrite(0);
-        assertThat(taken(snapshots)).containsExactly(1_000L, 2_000L);
+        assertThat(taken(snapshots)).containsExactly(1_000L, 1_990L);
     }
 
     @Test
