@@ -32,7 +32,7 @@ final class Pending {
         this.state = state;
         this.nodeCount = state.nodes();
         this.totalBytes = state.totalBytes();
-        this.sessionCount = state.sessions.size();
+        this.sessionCount = state.sessions.all().size();
     }
 
     /** Returns the shadow of a node, which may be a deleted one, or {@code null} if it has none. */

@@ -35,7 +35,7 @@ public final class Prefetcher {
 
     /** Returns whether a state is large enough to be worth the effort. */
     public static boolean helps(StateMachine state) {
-        return state.nodes() + state.sessions.size() >= MIN_STATE;
+        return state.nodes() + state.sessions.all().size() >= MIN_STATE;
     }
 
     /** Notes a transaction that will be applied soon. */

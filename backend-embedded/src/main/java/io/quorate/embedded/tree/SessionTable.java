@@ -50,10 +50,6 @@ final class SessionTable {
         }
     }
 
-    int size() {
-        return sessions.size();
-    }
-
     Collection<SessionRecord> all() {
         return sessions.values();
     }

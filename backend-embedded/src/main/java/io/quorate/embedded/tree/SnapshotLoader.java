@@ -107,7 +107,7 @@ public final class SnapshotLoader {
     private void readEnd(BinaryInput input) {
         long nodes = input.number();
         long sessionCount = input.number();
-        int sessionsRead = sessions.size();
+        int sessionsRead = sessions.all().size();
         if (nodes != nodesRead || sessionCount != sessionsRead) {
             throw new MalformedDataException("the snapshot has " + nodes + " nodes and " + sessionCount
                     + " sessions, but " + nodesRead + " and " + sessionsRead + " were read");
