@@ -23,6 +23,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The port as a socket sees it. How it compares with ZooKeeper is tested with the other backend. */
 final class ZooKeeperPortTest {
@@ -198,6 +200,25 @@ final class ZooKeeperPortTest {
                         .isEqualTo(16);
                 assertThat(during.getInputStream().readAllBytes()).asString().isEqualTo("imok");
             }
+        }
+    }
+
+    /** ZooKeeper's own client does so, and {@code echo srvr | nc -N}. */
+    @ParameterizedTest
+    @ValueSource(strings = {"ruok", "isro", "srvr", "srvr\n", "stat", "dump", "mntr", "wchs", "envi", "kill"})
+    void clientThatEndsItsOutputAfterAWordGetsTheAnswerOfABusyMember(String word) throws IOException {
+        try (EmbeddedEnsemble three = EmbeddedEnsemble.inMemory(3).start();
+                ZooKeeperPort ports = three.openZooKeeperPort();
+                Socket socket = connect(ports.connectString(1))) {
+            three.host().setPaused(1, true);
+            socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
+            socket.shutdownOutput();
+            // One thread reads for all members. It needs one round for the word, and one for the end.
+            for (int round = 0; round < 2; round++) {
+                assertThat(answerTo(ports.connectString(2), "ruok")).isEqualTo("imok");
+            }
+            three.host().setPaused(1, false);
+            assertThat(socket.getInputStream().readAllBytes()).isNotEmpty();
         }
     }
 

@@ -46,6 +46,8 @@ final class ClientSocket {
     private final RecordOutput output = new RecordOutput();
     private boolean sending;
     private boolean closing;
+    private boolean inputEnded;
+    private boolean outputEnded;
     private boolean reading = true;
     private Runnable onSent = () -> {};
 
@@ -80,12 +82,16 @@ final class ClientSocket {
      *
      * @param bytes an empty buffer for it
      * @return the frames that are complete now
-     * @throws EOFException if the client sends nothing more
+     * @throws EOFException if the client sends nothing more and waits for no answer
      * @throws MalformedDataException if the client does not speak the protocol
      */
     List<ByteBuffer> read(ByteBuffer bytes) throws IOException {
         int count = tls == null ? channel.read(bytes) : tls.read(bytes);
-        if (count < 0) {
+        if (count < 0 && frames.hasReadWord()) {
+            // ZooKeeper's client and netcat end their output after the word, and then read the answer.
+            key.interestOpsAnd(~SelectionKey.OP_READ);
+            ensemble.submit(this::onEndOfInput);
+        } else if (count < 0) {
             throw new EOFException("the client has closed the connection");
         }
         return frames.read(bytes.flip());
@@ -142,12 +148,7 @@ final class ClientSocket {
                 return;
             }
             if (closing) {
-                if (tls != null) {
-                    tls.end();
-                }
-                // If the connection were closed at once, a reset could overtake what was sent.
-                channel.shutdownOutput();
-                ensemble.runAfter(LINGERING, this::close);
+                endOutput();
             }
         } catch (IOException e) {
             log.debug("the connection of a ZooKeeper client at {} broke", address, e);
@@ -155,6 +156,27 @@ final class ClientSocket {
         } catch (RuntimeException | Error e) {
             close();
             log.error("closed the connection of a ZooKeeper client at {}, because sending failed", address, e);
+        }
+    }
+
+    private void endOutput() throws IOException {
+        if (tls != null) {
+            tls.end();
+        }
+        channel.shutdownOutput();
+        outputEnded = true;
+        if (inputEnded) {
+            close();
+        } else {
+            // If the connection were closed with unread input, a reset could overtake what was sent.
+            ensemble.runAfter(LINGERING, this::close);
+        }
+    }
+
+    private void onEndOfInput() {
+        inputEnded = true;
+        if (outputEnded) {
+            close();
         }
     }
 

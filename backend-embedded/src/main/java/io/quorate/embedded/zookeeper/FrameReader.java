@@ -57,6 +57,11 @@ final class FrameReader {
         return frames;
     }
 
+    /** Returns whether the client has sent a word of four letters. */
+    boolean hasReadWord() {
+        return wordRead;
+    }
+
     /** Takes bytes until there are enough; returns whether there are. */
     private boolean fill(ByteBuffer input, int wanted) {
         int more = Math.min(wanted - size, input.remaining());

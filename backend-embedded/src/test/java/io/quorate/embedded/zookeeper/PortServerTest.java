@@ -9,6 +9,12 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +23,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class PortServerTest {
 
@@ -86,6 +94,41 @@ final class PortServerTest {
             assertThat(socket.getInputStream().read()).isEqualTo(-1);
             assertThat(ensemble.timers).as("timers without a connection").isEmpty();
         }
+    }
+
+    /** A monitor that asks often must not use up the open files of the process. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void socketClosesAsSoonAsBothSidesHaveEndedAfterAWord(boolean clientEndsFirst) throws IOException {
+        try (Selector selector = Selector.open();
+                ServerSocketChannel listener =
+                        ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+                SocketChannel client = SocketChannel.open(listener.getLocalAddress());
+                SocketChannel accepted = listener.accept()) {
+            SelectionKey key = accepted.configureBlocking(false).register(selector, SelectionKey.OP_READ);
+            ClientSocket socket = new ClientSocket(new NoMembers(), accepted, key, null);
+            client.write(StandardCharsets.US_ASCII.encode("ruok"));
+            assertThat(read(selector, socket)).hasSize(1);
+            client.shutdownOutput();
+
+            if (clientEndsFirst) {
+                assertThat(read(selector, socket)).isEmpty();
+                assertThat(key.interestOps()).as("the selector's interest").isZero();
+                assertThat(socket.isOpen()).isTrue();
+                socket.closeAfterSending();
+            } else {
+                socket.closeAfterSending();
+                assertThat(socket.isOpen()).isTrue();
+                assertThat(read(selector, socket)).isEmpty();
+            }
+
+            assertThat(socket.isOpen()).isFalse();
+        }
+    }
+
+    private static List<ByteBuffer> read(Selector selector, ClientSocket socket) throws IOException {
+        assertThat(selector.select(key -> {}, 10_000)).isOne();
+        return socket.read(ByteBuffer.allocate(16));
     }
 
     @Test
