@@ -81,8 +81,7 @@ record Section(String title, String note, int warmUpSeconds, List<Subject> subje
                     EnumSet.of(Row.BREAKER_1, Row.BREAKER_2)),
             new Section(
                     "Memory",
-                    "By how much the heap of one durable member grows, as the mean of 20 full collections at rest. Quorate also keeps its newest 50,000 to 100,000 writes"
-                            + " in memory, which is not counted. With more entries, it keeps about one write for each entry.",
+                    "By how much the heap of one durable member grows, as the mean of 20 full collections at rest.",
                     0,
                     List.of(QUORATE_IN_PROCESS, CURATOR_TEST),
                     EnumSet.of(Row.HEAP)),

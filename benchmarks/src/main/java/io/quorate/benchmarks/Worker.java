@@ -155,7 +155,7 @@ final class Worker {
     }
 
     /**
-     * Returns the mean of many measurements with writes between them. The log that a member keeps in memory grows and is cut again, so a single measurement
+     * Returns the mean of many measurements with writes between them. A system may keep recent writes in memory and drop them again, so a single measurement
      * would depend on its moment.
      */
     private static double usedHeap(Client client) throws InterruptedException {
@@ -163,7 +163,7 @@ final class Worker {
         long sum = 0;
         for (int i = 0; i < HEAP_SAMPLES; i++) {
             write(client, WRITES_TO_FILL_LOG / HEAP_SAMPLES);
-            // A snapshot under way holds a second copy of the entries, and a longer log.
+            // A snapshot under way holds a second copy of the entries.
             Processes.awaitIdle();
             System.gc();
             sum += Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();

@@ -391,10 +391,14 @@ public final class MemberStorage implements Closeable {
     /**
      * Deletes superfluous snapshots, and the segments that the oldest remaining snapshot replaces, once that snapshot
      * is verified.
+     *
+     * @param keptAfter the records after this index stay, because other members may ask for them
      */
-    public void purge() {
-        failStop.run(
-                "purging", () -> log.purge(snapshots.purge(meta().identity().incarnation())));
+    public void purge(long keptAfter) {
+        failStop.run("purging", () -> {
+            long replaced = snapshots.purge(meta().identity().incarnation());
+            log.purge(Math.min(replaced, keptAfter));
+        });
     }
 
     /** Measures the free space. Only one thread may call this. */

@@ -38,6 +38,9 @@ final class DurableStore implements MemberStore {
 
     private static final Logger log = EscapingLogger.of(DurableStore.class);
 
+    /** How much of the log the store reads at a time. Appends wait that long. */
+    static final int READ_BYTES = 1 << 20;
+
     private interface Task {
         void run() throws IOException;
     }
@@ -192,6 +195,33 @@ final class DurableStore implements MemberStore {
     }
 
     @Override
+    public void readRecords(long from, long to, Consumer<Optional<List<LogRecord>>> reader) {
+        offer(() -> read(from, to, new ArrayList<>(), reader));
+    }
+
+    /** Adds the next part to what was read, and leaves the rest to a later task. */
+    private void read(long from, long to, List<LogRecord> read, Consumer<Optional<List<LogRecord>>> reader) {
+        TransactionLog file = storage().log();
+        boolean isKept = from >= file.firstIndex() && to <= file.durable().index();
+        // A truncation or a received snapshot may have replaced the earlier parts.
+        if (!isKept
+                || !(read.isEmpty()
+                        || file.pointAt(from - 1)
+                                .equals(read.get(read.size() - 1).point()))) {
+            reader.accept(Optional.empty());
+            return;
+        }
+        List<LogRecord> part = file.read(from, to, READ_BYTES);
+        read.addAll(part);
+        long next = from + part.size();
+        if (next > to) {
+            reader.accept(Optional.of(read));
+        } else {
+            offer(() -> read(next, to, read, reader));
+        }
+    }
+
+    @Override
     public StoreHealth health() {
         return watch.health();
     }
@@ -211,7 +241,7 @@ final class DurableStore implements MemberStore {
     // ---- snapshots
 
     @Override
-    public void keepSnapshot(LogPoint point, long digest, LogPoint base, List<byte[]> content) {
+    public void keepSnapshot(LogPoint point, long digest, long baseIndex, List<byte[]> content) {
         offer(() -> {
             SnapshotWriter writer;
             try {
@@ -222,7 +252,7 @@ final class DurableStore implements MemberStore {
             }
             long begun = installations;
             try {
-                runner.beside(() -> fillAndPublish(writer, content, base, begun));
+                runner.beside(() -> fillAndPublish(writer, content, baseIndex, begun));
             } catch (OutOfMemoryError e) {
                 // The process can start no thread now. The log keeps everything until the next snapshot.
                 writer.abandon();
@@ -232,7 +262,7 @@ final class DurableStore implements MemberStore {
     }
 
     /** Beside the storage's thread. */
-    private void fillAndPublish(SnapshotWriter writer, List<byte[]> content, LogPoint base, long begun) {
+    private void fillAndPublish(SnapshotWriter writer, List<byte[]> content, long baseIndex, long begun) {
         try (writer) {
             for (byte[] chunk : content) {
                 if (closing) {
@@ -241,7 +271,7 @@ final class DurableStore implements MemberStore {
                 SnapshotChunks.write(writer, chunk);
             }
             writer.finish();
-            offer(() -> publish(writer, base, begun));
+            offer(() -> publish(writer, baseIndex, begun));
         } catch (DiskFullException e) {
             offer(() -> abandoned(e));
         } catch (IOException | RuntimeException | VirtualMachineError | LinkageError e) {
@@ -251,7 +281,7 @@ final class DurableStore implements MemberStore {
         }
     }
 
-    private void publish(SnapshotWriter writer, LogPoint base, long begun) {
+    private void publish(SnapshotWriter writer, long baseIndex, long begun) {
         if (begun != installations) {
             writer.abandon();
             listener().snapshotAbandoned();
@@ -260,6 +290,7 @@ final class DurableStore implements MemberStore {
         MemberStorage open = storage();
         open.publish(writer);
         LogPoint point = writer.snapshot().point();
+        LogPoint base = open.log().pointAt(baseIndex);
         outline.compacted(point, base);
         listener().completed(new Event.SnapshotTaken(point, base));
         purgeBeside(open);
@@ -270,7 +301,7 @@ final class DurableStore implements MemberStore {
         try {
             runner.beside(() -> {
                 open.verifyKept();
-                offer(open::purge);
+                offer(() -> open.purge(outline.base().index()));
             });
         } catch (OutOfMemoryError e) {
             log.warn("member {} keeps superfluous files until its next snapshot: {}", recovery.member, e.getMessage());

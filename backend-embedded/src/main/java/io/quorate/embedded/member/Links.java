@@ -4,16 +4,18 @@ import io.quorate.embedded.transport.PeerMessage;
 import io.quorate.embedded.transport.Transport;
 import io.quorate.embedded.zab.Event;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The open connections of a member, with the messages that must not overtake a snapshot, and the content of received snapshots that the
+ * The open connections of a member, with the messages that must not overtake a snapshot or a history that the store still reads, and the content of received snapshots that the
  * protocol has not asked for yet. Confined to the member's thread.
  */
 final class Links {
@@ -21,7 +23,7 @@ final class Links {
     /** No connection has this id. */
     static final long NONE = -1;
 
-    /** How many messages may wait behind a snapshot. Beyond that, the receiver is better off with a newer one. */
+    /** How many messages may wait for the store. Beyond that, the receiver had better begin again. */
     private static final int MAX_HELD_BACK = 1 << 16;
 
     /** How many arrivals are passed on before the member does its other work. */
@@ -29,7 +31,10 @@ final class Links {
 
     private final Transport transport;
     private final Map<Integer, Long> open = new HashMap<>();
-    private final Map<Long, ArrayDeque<PeerMessage>> heldBack = new HashMap<>();
+
+    /** The messages that wait on each connection. An empty list is a place that was reserved and is not filled yet. */
+    private final Map<Long, ArrayDeque<List<PeerMessage>>> heldBack = new HashMap<>();
+
     private final Map<Long, List<byte[]>> receivedSnapshots = new HashMap<>();
 
     Links(Transport transport) {
@@ -98,32 +103,38 @@ final class Links {
     }
 
     /**
-     * Sends a message after those that are held back. Heartbeats and votes do not wait, because reading a snapshot may take longer than a
-     * follower tolerates silence. They never overtake messages that were sent before the snapshot; {@link PeerMessage#isUrgent} says why
+     * Sends a message after those that are held back. Heartbeats and votes do not wait, because the store may need longer than a
+     * follower tolerates silence. They never overtake messages that were sent before the first reserved place; {@link PeerMessage#isUrgent} says why
      * they may overtake the others.
      */
     void send(long connection, PeerMessage message) {
-        ArrayDeque<PeerMessage> queue = heldBack.get(connection);
+        ArrayDeque<List<PeerMessage>> queue = heldBack.get(connection);
         if (queue == null || message.isUrgent()) {
             transport.send(connection, message);
         } else if (queue.size() < MAX_HELD_BACK) {
-            queue.add(message);
+            queue.add(List.of(message));
         } else {
             close(connection);
         }
     }
 
-    /** Holds back everything that is sent from now on, until the connection is released. */
-    void holdBack(long connection) {
-        heldBack.put(connection, new ArrayDeque<>());
+    /** Reserves the next place on a connection. Later messages wait until the caller passes at least one message to the result. */
+    Consumer<List<PeerMessage>> reserve(long connection) {
+        List<PeerMessage> place = new ArrayList<>();
+        heldBack.computeIfAbsent(connection, id -> new ArrayDeque<>()).add(place);
+        return messages -> {
+            place.addAll(messages);
+            release(connection);
+        };
     }
 
-    /** Sends messages ahead of everything that was held back, and then that. */
-    void release(long connection, List<PeerMessage> first) {
-        ArrayDeque<PeerMessage> queue = heldBack.remove(connection);
-        if (queue != null) {
-            first.forEach(message -> transport.send(connection, message));
-            queue.forEach(message -> transport.send(connection, message));
+    private void release(long connection) {
+        ArrayDeque<List<PeerMessage>> queue = heldBack.get(connection);
+        while (queue != null && !queue.isEmpty() && !queue.element().isEmpty()) {
+            queue.remove().forEach(message -> transport.send(connection, message));
+        }
+        if (queue != null && queue.isEmpty()) {
+            heldBack.remove(connection);
         }
     }
 

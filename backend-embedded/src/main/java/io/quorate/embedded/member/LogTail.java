@@ -5,16 +5,12 @@ import io.quorate.embedded.zab.LogRecord;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The records after a point, in memory: those to be applied and those that a follower may lack. The storage is asked to write
- * them in the same order, so that this is what its log will be once it has done all that it was asked for.
- */
+/** The records of a log after a point, in memory. */
 final class LogTail {
 
     private LogPoint base;
     private final List<LogRecord> records = new ArrayList<>();
     private long appendedBytes;
-    private long bytes;
 
     LogTail(LogPoint base, List<LogRecord> records) {
         this.base = base;
@@ -28,11 +24,6 @@ final class LogTail {
     /** Returns the index of the last record. */
     long end() {
         return base.index() + records.size();
-    }
-
-    /** Returns the size of all payloads that it holds. */
-    long bytes() {
-        return bytes;
     }
 
     /** Returns the size of all payloads that were added since the log began at a snapshot, those that were dropped included. */
@@ -56,29 +47,21 @@ final class LogTail {
         records.addAll(more);
         for (LogRecord record : more) {
             appendedBytes += record.payload().length;
-            bytes += record.payload().length;
         }
-    }
-
-    private void drop(List<LogRecord> dropped) {
-        for (LogRecord record : dropped) {
-            bytes -= record.payload().length;
-        }
-        dropped.clear();
     }
 
     void truncate(long lastIndex) {
-        drop(records.subList((int) (lastIndex - base.index()), records.size()));
+        records.subList((int) (lastIndex - base.index()), records.size()).clear();
     }
 
     void compact(long newBase) {
         LogPoint point = pointAt(newBase);
-        drop(records.subList(0, (int) (newBase - base.index())));
+        records.subList(0, (int) (newBase - base.index())).clear();
         base = point;
     }
 
     void restart(LogPoint point) {
-        drop(records);
+        records.clear();
         base = point;
         appendedBytes = 0;
     }

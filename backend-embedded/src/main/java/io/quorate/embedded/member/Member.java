@@ -219,7 +219,7 @@ public final class Member {
 
     /** Returns the index behind which its log begins; what came before is in its snapshot. */
     public long logBase() {
-        return replica.tail().base().index();
+        return snapshots.logBase();
     }
 
     /** Returns the index of the last record of its log, 0 if it holds nothing at all. */

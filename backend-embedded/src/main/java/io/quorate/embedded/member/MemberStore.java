@@ -74,11 +74,14 @@ public interface MemberStore {
     /** Replaces everything by a received snapshot. */
     void install(long generation, Received snapshot);
 
-    /** Keeps a snapshot of the member's own state and drops the records up to {@code base}. */
-    void keepSnapshot(LogPoint point, long digest, LogPoint base, List<byte[]> content);
+    /** Keeps a snapshot of the member's own state and drops the records up to {@code baseIndex}, which is not before the last snapshot. */
+    void keepSnapshot(LogPoint point, long digest, long baseIndex, List<byte[]> content);
 
     /** Reads a snapshot, or finds that it is not kept any more; {@code reader} runs on any thread. */
     void readSnapshot(LogPoint point, Consumer<Optional<List<byte[]>>> reader);
+
+    /** Reads the records with indexes in {@code [from, to]}, or finds that it lacks some by now; {@code reader} runs on any thread. */
+    void readRecords(long from, long to, Consumer<Optional<List<LogRecord>>> reader);
 
     /** Returns how well the storage does; any thread, at once. */
     default StoreHealth health() {

@@ -83,8 +83,9 @@ final class MemoryDisk implements MemberStore {
     }
 
     @Override
-    public void keepSnapshot(LogPoint point, long digest, LogPoint base, List<byte[]> newContent) {
-        log.compact(base.index());
+    public void keepSnapshot(LogPoint point, long digest, long baseIndex, List<byte[]> newContent) {
+        log.compact(baseIndex);
+        LogPoint base = log.base();
         outline.compacted(point, base);
         previous = snapshot;
         previousContent = content;
@@ -100,6 +101,12 @@ final class MemoryDisk implements MemberStore {
         } else {
             reader.accept(point.equals(previous) ? Optional.of(previousContent) : Optional.empty());
         }
+    }
+
+    @Override
+    public void readRecords(long from, long to, Consumer<Optional<List<LogRecord>>> reader) {
+        reader.accept(
+                from > log.base().index() && to <= log.end() ? Optional.of(log.batch(from, to)) : Optional.empty());
     }
 
     @Override

@@ -49,6 +49,10 @@ final class Outline {
         rosterAtBase = roster;
     }
 
+    LogPoint base() {
+        return base;
+    }
+
     LogPoint end() {
         return end;
     }

@@ -18,6 +18,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.slf4j.Logger;
 
 /**
@@ -117,7 +119,13 @@ final class Protocol implements Effects {
 
     @Override
     public void sendHistory(long connection, long epoch, long from, long to) {
-        send(connection, new Message.Propose(epoch, replica.tail().batch(from, to), 0, 0));
+        store.readRecords(
+                from,
+                to,
+                sendWhenRead(
+                        connection,
+                        "the records " + from + " to " + to,
+                        records -> List.of(new PeerMessage.Protocol(new Message.Propose(epoch, records, 0, 0)))));
     }
 
     @Override
@@ -128,22 +136,27 @@ final class Protocol implements Effects {
                 links.memberAt(connection),
                 point.index(),
                 epoch);
-        Message end = new Message.Snapshot(epoch, point);
-        links.holdBack(connection);
-        store.readSnapshot(point, content -> inbox.add(() -> sendSnapshot(connection, point, content, end)));
+        PeerMessage end = new PeerMessage.Protocol(new Message.Snapshot(epoch, point));
+        store.readSnapshot(
+                point,
+                sendWhenRead(
+                        connection,
+                        "the snapshot at " + point,
+                        content -> List.of(new PeerMessage.SnapshotContent(point, content), end)));
     }
 
-    private void sendSnapshot(long connection, LogPoint point, Optional<List<byte[]>> content, Message end) {
-        if (content.isPresent()) {
-            PeerMessage first = new PeerMessage.SnapshotContent(point, content.get());
-            links.release(connection, List.of(first, new PeerMessage.Protocol(end)));
-        } else {
-            log.warn(
-                    "member {} does not keep the snapshot at {} any more; the receiver connects again",
-                    member.id(),
-                    point);
-            disconnect(connection);
-        }
+    /** Returns a reader for the store. The messages that it makes keep their place on the connection. */
+    private <T> Consumer<Optional<T>> sendWhenRead(
+            long connection, String what, Function<T, List<PeerMessage>> messages) {
+        Consumer<List<PeerMessage>> place = links.reserve(connection);
+        return read -> inbox.add(() -> {
+            if (read.isPresent()) {
+                place.accept(messages.apply(read.get()));
+            } else {
+                log.warn("member {} no longer has {}; the receiver connects again", member.id(), what);
+                disconnect(connection);
+            }
+        });
     }
 
     /** Closes a connection, if it is open, and leaves the core an event. */

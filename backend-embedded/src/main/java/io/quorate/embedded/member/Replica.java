@@ -16,13 +16,14 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's copy of the replicated state, and of the log behind its base. Confined to the member's thread.
+ * A member's copy of the replicated state, and the records that it has not applied yet. Only the {@link MemberStore} has the older ones. Confined
+ * to the member's thread.
  */
 final class Replica {
 
     /**
      * How many applied records keep their decoded transactions. The members of one process share the records, and the others apply them soon after
-     * the first one. If the whole log kept them, the garbage collector would copy them again and again.
+     * the first one. If a log in memory kept them all, the garbage collector would copy them again and again.
      */
     static final int DECODED_RECORDS = 2_048;
 
@@ -81,6 +82,7 @@ final class Replica {
                 }
             }
         }
+        tail.compact(through);
     }
 
     private void keepDecoded(LogRecord applied) {

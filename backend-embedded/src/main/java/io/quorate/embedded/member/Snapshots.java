@@ -48,6 +48,7 @@ final class Snapshots {
     private List<byte[]> chunks = new ArrayList<>();
     private Start present = new Start(LogPoint.GENESIS, 0, 0);
     private Start last = present;
+    private long logBase;
     private boolean storing;
 
     /** Whether a recovered or received snapshot has replaced the one that is being stored. */
@@ -66,6 +67,7 @@ final class Snapshots {
     /** Continues from a snapshot that was recovered or received and begins the log. A snapshot that is being written is dropped. */
     void restartFrom(LogPoint snapshot) {
         last = new Start(snapshot, 0, 0);
+        logBase = snapshot.index();
         replaced = storing;
         drop();
     }
@@ -96,7 +98,15 @@ final class Snapshots {
         return writer != null || storing;
     }
 
-    /** Estimates the heap of a part of the log. {@link Replica} and the window of proposals limit the decoded copies of payloads. */
+    /** Returns the index after which the store has all records. */
+    long logBase() {
+        return logBase;
+    }
+
+    /**
+     * Estimates the heap that a part of the log needs while a member recovers it, sends it, or has no disk. {@link Replica} and the window of
+     * proposals limit the decoded copies of payloads.
+     */
     private static long heapOf(long records, long payloadBytes) {
         return records * RECORD_BYTES + Math.min(records, MAX_DECODED) * DECODED_BYTES + payloadBytes;
     }
@@ -104,7 +114,8 @@ final class Snapshots {
     /** Returns whether the log takes so much that a leader should wait for the snapshot under way, which lets it drop a part. */
     boolean isLogFull() {
         LogTail tail = replica.tail();
-        return isUnderWay() && heapOf(tail.end() - tail.base().index(), tail.bytes()) >= 3 * maxLogBytes;
+        long records = tail.end() - last.point().index();
+        return isUnderWay() && heapOf(records, tail.appendedBytes() - last.appendedBytes()) >= 2 * maxLogBytes;
     }
 
     private boolean begin() {
@@ -113,7 +124,7 @@ final class Snapshots {
         }
         StateMachine state = replica.state();
         LogTail tail = replica.tail();
-        present = new Start(tail.pointAt(state.appliedIndex()), state.digest(), tail.appendedBytes());
+        present = new Start(tail.base(), state.digest(), tail.appendedBytes());
         writer = state.beginSnapshot();
         return true;
     }
@@ -122,8 +133,7 @@ final class Snapshots {
         StateMachine state = replica.state();
         long records = state.appliedIndex() - last.point().index();
         long bytes = replica.tail().appendedBytes() - last.appendedBytes();
-        // The log of a large state grows to about one record for each node, with those that it keeps before the last
-        // snapshot.
+        // The log of a large state grows to about one record for each node.
         // Records that are not committed yet are in the log, but in no snapshot.
         return records > 0
                 && ((records >= afterRecords && records + afterRecords >= state.nodes())
@@ -132,14 +142,12 @@ final class Snapshots {
     }
 
     private void store() {
-        LogTail tail = replica.tail();
         long index = present.point().index();
         // The log keeps records before the snapshot, so that a follower that lags a little needs no snapshot.
         long interval = index - last.point().index();
         long kept = Math.max(Math.min(interval, afterRecords), interval / PARTS_OF_LONG_LOG);
-        LogPoint base = tail.pointAt(Math.max(tail.base().index(), index - kept));
         storing = true;
-        store.keepSnapshot(present.point(), present.digest(), base, List.copyOf(chunks));
+        store.keepSnapshot(present.point(), present.digest(), index - kept, List.copyOf(chunks));
         drop();
     }
 
@@ -154,15 +162,13 @@ final class Snapshots {
      */
     boolean stored(LogPoint base) {
         storing = false;
-        if (!replaced) {
-            last = present;
-        }
+        boolean isCurrent = !replaced && !replica.isInstalling();
         replaced = false;
-        if (base.index() < replica.tail().base().index()) {
-            return false;
+        if (isCurrent) {
+            last = present;
+            logBase = base.index();
         }
-        replica.tail().compact(base.index());
-        return true;
+        return isCurrent;
     }
 
     /** The storage could not keep the snapshot; the log stays as it is. */

@@ -12,15 +12,15 @@ import java.util.List;
 public sealed interface PeerMessage {
 
     /**
-     * Returns whether the message may overtake a snapshot and the messages after it. It is short, and its meaning does
-     * not depend on its position.
+     * Returns whether the message may overtake a snapshot, a history that the store still reads, and the messages after
+     * them. It is short, and its meaning does not depend on its position.
      *
      * <p>This holds for pings, pongs and notifications. A ping names the epoch, which the receiver knows from
      * LEADERINFO, and the last round, but no record. Only proposals, COMMIT and UPTODATE report commits, and they
      * overtake nothing, so a member never learns of a commit before the record. An early pong only says that its sender
-     * still follows. It does not count in a round, because the receiver of a snapshot has acknowledged nothing in this
-     * epoch. A notification belongs to an election, and neither end of a connection with a snapshot takes part in one.
-     * Messages do not overtake a history, whose parts are signs of life themselves.
+     * still follows. It does not count in a round, because a member that waits for its history has acknowledged nothing in this
+     * epoch. A notification belongs to an election, and neither end of such a connection takes part in one.
+     * Messages do not overtake a history once it is sent, because its parts are signs of life themselves.
      */
     default boolean isUrgent() {
         return this instanceof Protocol protocol

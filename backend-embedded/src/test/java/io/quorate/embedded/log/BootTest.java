@@ -289,7 +289,7 @@ class BootTest {
         MemberStorage storage = written(40, 300);
         Given.takeSnapshot(storage, 40);
         storage.verify(storage.newestSnapshot().orElseThrow());
-        storage.purge();
+        storage.purge(Long.MAX_VALUE);
         long first = storage.log().firstIndex();
         assertThat(first).isGreaterThan(1);
         disk.lose(Names.snapshot(40));

@@ -404,7 +404,7 @@ final class CrashRun {
         if (random.nextBoolean()) {
             storage().snapshots().forEach(storage()::verify);
         }
-        storage().purge();
+        storage().purge(Long.MAX_VALUE);
     }
 
     /** Begins to receive a snapshot, or installs the received one. */

@@ -61,7 +61,7 @@ public final class DiskStage implements Stage {
             case "snapshot" -> Given.takeSnapshot(storage(), number(words, 1));
             case "purge" -> {
                 storage().verifyKept();
-                storage().purge();
+                storage().purge(Long.MAX_VALUE);
             }
             // receive 100: a snapshot from the leader is received; install: it replaces the log
             case "receive" -> receive(number(words, 1));

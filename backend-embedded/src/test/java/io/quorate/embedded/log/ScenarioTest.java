@@ -294,7 +294,7 @@ class ScenarioTest {
             Given.takeSnapshot(storage, i * 30L);
         }
         storage.snapshots().forEach(storage::verify);
-        storage.purge();
+        storage.purge(Long.MAX_VALUE);
         disk.flip(Names.snapshot(120), 600, 1);
         MemberStorage after = Given.open(disk.afterProcessDeath());
         assertThat(after.report().damage()).isNull();

@@ -83,7 +83,7 @@ class StorageFailureTest {
         disk.failWriteWhen(() -> false);
         assertThatThrownBy(() -> storage.log().sync()).isInstanceOf(StorageFailedException.class);
         assertThatThrownBy(() -> storage.truncate(1)).isInstanceOf(StorageFailedException.class);
-        assertThatThrownBy(storage::purge).isInstanceOf(StorageFailedException.class);
+        assertThatThrownBy(() -> storage.purge(Long.MAX_VALUE)).isInstanceOf(StorageFailedException.class);
         storage.close();
         Given.open(disk).close();
     }
@@ -125,7 +125,7 @@ class StorageFailureTest {
             Given.write(storage, 1, 30, 300);
             Given.takeSnapshot(storage, 20);
             storage.verifyKept();
-            storage.purge();
+            storage.purge(Long.MAX_VALUE);
             storage.truncate(25);
             Given.write(storage, 1, 30, 300);
             SnapshotWriter writer = storage.beginReceiving(new Snapshot(new LogPoint(1, 90, 77), 0));

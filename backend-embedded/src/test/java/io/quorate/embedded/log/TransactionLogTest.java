@@ -117,10 +117,10 @@ class TransactionLogTest {
             Given.write(storage, i, 30, 100);
             Given.takeSnapshot(storage, i * 30L);
         }
-        storage.purge();
+        storage.purge(Long.MAX_VALUE);
         assertThat(storage.log().firstIndex()).as("no snapshot is verified yet").isEqualTo(1);
         storage.snapshots().forEach(storage::verify);
-        storage.purge();
+        storage.purge(Long.MAX_VALUE);
         assertThat(storage.snapshots()).extracting(Snapshot::lastIndex).containsExactly(90L, 120L, 150L);
         assertThat(storage.log().firstIndex()).isGreaterThan(30).isLessThanOrEqualTo(91);
         LogPoint end = storage.log().end();
@@ -140,7 +140,7 @@ class TransactionLogTest {
         disk.flip(Names.snapshot(60), 600, 1);
         storage.verify(storage.snapshots().get(0));
         storage.verify(storage.snapshots().get(1));
-        storage.purge();
+        storage.purge(Long.MAX_VALUE);
         assertThat(storage.snapshots()).extracting(Snapshot::lastIndex).containsExactly(30L);
         assertThat(storage.log().firstIndex()).isLessThanOrEqualTo(31);
         MemberStorage again = Given.open(disk.afterPowerCut(1));
@@ -155,7 +155,7 @@ class TransactionLogTest {
         Given.write(storage, 2, 25, 100);
         Given.takeSnapshot(storage, 50);
         storage.verify(storage.snapshots().get(0));
-        storage.purge();
+        storage.purge(Long.MAX_VALUE);
         long first = storage.log().firstIndex();
         assertThat(first).isGreaterThan(1);
         MemberStorage again = Given.open(disk.afterPowerCut(1));

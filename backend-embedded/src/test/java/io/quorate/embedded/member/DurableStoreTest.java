@@ -3,6 +3,7 @@ package io.quorate.embedded.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.embedded.log.CorruptStorageException;
 import io.quorate.embedded.log.Disk;
 import io.quorate.embedded.log.MemberStorage;
 import io.quorate.embedded.log.SimulatedDisk;
@@ -18,13 +19,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A store gives everything up with its member's life, whatever failed in it. */
+/** Tests single operations of a store, and that it releases its files after any failure. */
 final class DurableStoreTest {
 
     private static final int OPERATIONS = 100;
@@ -87,7 +91,7 @@ final class DurableStoreTest {
             store.append(1, records(10));
             work();
             LogPoint end = records.get(9).point();
-            store.keepSnapshot(end, 77, LogPoint.GENESIS, List.of(new byte[1_000]));
+            store.keepSnapshot(end, 77, 0, List.of(new byte[1_000]));
             work();
             store.append(1, records(5));
             store.truncate(1, 12);
@@ -102,12 +106,16 @@ final class DurableStoreTest {
         }
 
         private List<LogRecord> records(int count) {
+            return records(count, 50);
+        }
+
+        private List<LogRecord> records(int count, int bytes) {
             int first = records.size();
             for (int i = 0; i < count; i++) {
                 LogPoint before = records.isEmpty()
                         ? LogPoint.GENESIS
                         : records.get(records.size() - 1).point();
-                records.add(new LogRecord(1, before.index() + 1, before.hash(), RecordType.TXN, new byte[50]));
+                records.add(new LogRecord(1, before.index() + 1, before.hash(), RecordType.TXN, new byte[bytes]));
             }
             return List.copyOf(records.subList(first, records.size()));
         }
@@ -182,6 +190,72 @@ final class DurableStoreTest {
         life.store.close();
         life.work();
         assertThat(disk.isLocked()).isFalse();
+    }
+
+    /** Returns a store with ten records, of which it reads two at a time. */
+    private static StoreLife withLongLog(SimulatedDisk disk) throws InterruptedException {
+        StoreLife life = new StoreLife(disk);
+        life.store.open(life);
+        life.store.persistPromise(1, new EpochPromise(1, 2, 1, true));
+        life.store.append(1, life.records(10, DurableStore.READ_BYTES * 2 / 5));
+        life.work();
+        return life;
+    }
+
+    @Test
+    void appendDoesNotWaitUntilALongHistoryIsRead() throws InterruptedException {
+        StoreLife life = withLongLog(new SimulatedDisk());
+        List<LogRecord> read = new ArrayList<>();
+        life.told.clear();
+
+        life.store.readRecords(2, 10, records -> {
+            assertThat(life.told).as("completed appends").hasSize(1);
+            read.addAll(records.orElseThrow());
+        });
+        life.store.append(1, life.records(1));
+        life.work();
+
+        assertThat(read.stream().map(LogRecord::point))
+                .containsExactlyElementsOf(life.records.subList(1, 10).stream()
+                        .map(LogRecord::point)
+                        .toList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"truncated", "truncated and written again", "replaced by a snapshot"})
+    void historyThatChangesWhileItIsReadIsNotDelivered(String change) throws InterruptedException {
+        StoreLife life = withLongLog(new SimulatedDisk());
+        List<Optional<List<LogRecord>>> read = new ArrayList<>();
+
+        life.store.readRecords(1, 10, read::add);
+        if (change.startsWith("truncated")) {
+            life.store.truncate(1, 1);
+            life.records.subList(1, 10).clear();
+        } else {
+            LogPoint point = new LogPoint(1, 40, 123);
+            life.store.install(1, new MemberStore.Received(point, 78, Roster.EMPTY, List.of(new byte[100])));
+        }
+        if (change.endsWith("again")) {
+            life.store.append(1, life.records(9));
+        }
+        life.work();
+
+        assertThat(life.failure).isNull();
+        assertThat(read).containsExactly(Optional.empty());
+    }
+
+    @Test
+    void damagedHistoryFailsTheStoreAndIsNotDelivered() throws InterruptedException {
+        SimulatedDisk disk = new SimulatedDisk();
+        StoreLife life = withLongLog(disk);
+        List<Optional<List<LogRecord>>> read = new ArrayList<>();
+        disk.flip("seg-0000000000000001", 3 * DurableStore.READ_BYTES, 1);
+
+        life.store.readRecords(1, 10, read::add);
+        life.work();
+
+        assertThat(life.failure).isInstanceOf(CorruptStorageException.class);
+        assertThat(read).isEmpty();
     }
 
     @Test

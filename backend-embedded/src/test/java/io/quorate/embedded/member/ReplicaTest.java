@@ -48,6 +48,17 @@ class ReplicaTest {
     }
 
     @Test
+    void appliedRecordsLeaveTheHeap() {
+        Replica replica = new Replica();
+        replica.tail().append(log);
+
+        replica.apply(0, 1_000, (txn, index) -> {});
+
+        assertThat(replica.tail().base()).isEqualTo(log.get(999).point());
+        assertThat(replica.tail().end()).isEqualTo(RECORDS);
+    }
+
+    @Test
     void fewLargeRecordsStayDecoded() {
         List<LogRecord> large = new ArrayList<>();
         LogPoint end = LogPoint.GENESIS;

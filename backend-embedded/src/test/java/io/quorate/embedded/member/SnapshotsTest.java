@@ -17,6 +17,8 @@ import io.quorate.embedded.zab.ZabConfig;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** When a member takes a snapshot, and what it keeps of its log then. */
@@ -124,7 +126,7 @@ class SnapshotsTest {
             taken(snapshots);
         }
         assertThat(taken(snapshots)).containsExactly(10L, 20L, 30L);
-        assertThat(replica.tail().base().index()).isEqualTo(20);
+        assertThat(snapshots.logBase()).isEqualTo(20);
     }
 
     @Test
@@ -140,8 +142,8 @@ class SnapshotsTest {
 
     @Test
     void ofALargeStateLeavesAQuarterOfTheLog() {
-        snapshotOfAThousandNodes();
-        assertThat(replica.tail().base().index()).isEqualTo(750);
+        Snapshots snapshots = snapshotOfAThousandNodes();
+        assertThat(snapshots.logBase()).isEqualTo(750);
     }
 
     private Snapshots snapshotOfAThousandNodes() {
@@ -153,18 +155,21 @@ class SnapshotsTest {
         return snapshots;
     }
 
+    private List<byte[]> content() {
+        try (SnapshotWriter writer = replica.state().beginSnapshot()) {
+            while (!writer.isEnded()) {
+                writer.advance(1_000);
+            }
+            return writer.take();
+        }
+    }
+
     /** Receives a snapshot of the present state while another one is being written. */
     private LogPoint receive(Snapshots snapshots) {
         for (int i = 2; i <= 10; i++) {
             create(1_000);
         }
-        List<byte[]> content;
-        try (SnapshotWriter writer = replica.state().beginSnapshot()) {
-            while (!writer.isEnded()) {
-                writer.advance(1_000);
-            }
-            content = writer.take();
-        }
+        List<byte[]> content = content();
         assertThat(snapshots.step(true)).as("there is more to write").isTrue();
         LogPoint received = replica.tail().pointAt(10);
         replica.install(received, content);
@@ -185,6 +190,50 @@ class SnapshotsTest {
         assertThat(replica.installed()).isTrue();
         snapshots.restartFrom(received);
         assertThat(taken(snapshots)).isEmpty();
+    }
+
+    /** The store reports the member's own snapshot after the protocol has replaced the log. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void isIgnoredIfAReceivedOneHasOvertakenIt(boolean receivedIsDurable) {
+        Snapshots snapshots = snapshots(10, Long.MAX_VALUE);
+        while (index < 10) {
+            create(0);
+        }
+        while (snapshots.step(true)) {
+            // The next piece.
+        }
+        create(0);
+        LogPoint received = replica.tail().base();
+        replica.install(received, content());
+        if (receivedIsDurable) {
+            assertThat(replica.installed()).isTrue();
+            snapshots.restartFrom(received);
+        }
+
+        assertThat(snapshots.stored(taken.get(0).base())).isFalse();
+    }
+
+    /** The log may take 4 MiB between two snapshots. */
+    @Test
+    void leaderWaitsForItOnceTheLogHasTwiceItsShare() {
+        Snapshots snapshots = snapshots(Integer.MAX_VALUE, Long.MAX_VALUE, 64 << 20);
+        for (int round = 0; round < 2; round++) {
+            for (int i = 0; i < 5; i++) {
+                overwrite(1_000_000);
+            }
+            assertThat(snapshots.step(true)).as("there is more to write").isTrue();
+            assertThat(snapshots.isLogFull()).isFalse();
+            if (round == 0) {
+                assertThat(taken(snapshots)).hasSize(1);
+            }
+        }
+        for (int i = 0; i < 4; i++) {
+            overwrite(1_000_000);
+        }
+        assertThat(snapshots.isLogFull()).isTrue();
+        assertThat(taken(snapshots)).isNotEmpty();
+        assertThat(snapshots.isLogFull()).isFalse();
     }
 
     @Test

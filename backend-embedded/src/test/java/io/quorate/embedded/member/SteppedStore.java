@@ -216,11 +216,11 @@ public final class SteppedStore implements MemberStore {
     }
 
     @Override
-    public void keepSnapshot(LogPoint point, long digest, LogPoint base, List<byte[]> content) {
+    public void keepSnapshot(LogPoint point, long digest, long baseIndex, List<byte[]> content) {
         surroundings.onEffect(14, point.hash());
         surroundings.onKeepSnapshot(point, digest);
         segmentAtSnapshot = newestSegment();
-        store.keepSnapshot(point, digest, base, content);
+        store.keepSnapshot(point, digest, baseIndex, content);
     }
 
     private void meet(DiskCoincidence coincidence, boolean now) {
@@ -238,6 +238,15 @@ public final class SteppedStore implements MemberStore {
         store.readSnapshot(point, content -> {
             if (!dead) {
                 reader.accept(content);
+            }
+        });
+    }
+
+    @Override
+    public void readRecords(long from, long to, Consumer<Optional<List<LogRecord>>> reader) {
+        store.readRecords(from, to, records -> {
+            if (!dead) {
+                reader.accept(records);
             }
         });
     }

@@ -73,13 +73,18 @@ final class FaultyStore implements MemberStore {
     }
 
     @Override
-    public void keepSnapshot(LogPoint point, long digest, LogPoint base, List<byte[]> content) {
-        force(() -> store.keepSnapshot(point, digest, base, content));
+    public void keepSnapshot(LogPoint point, long digest, long baseIndex, List<byte[]> content) {
+        force(() -> store.keepSnapshot(point, digest, baseIndex, content));
     }
 
     @Override
     public void readSnapshot(LogPoint point, Consumer<Optional<List<byte[]>>> reader) {
         store.readSnapshot(point, reader);
+    }
+
+    @Override
+    public void readRecords(long from, long to, Consumer<Optional<List<LogRecord>>> reader) {
+        store.readRecords(from, to, reader);
     }
 
     @Override
