@@ -224,6 +224,11 @@ public final class EnsembleMember implements AutoCloseable {
         host.startMembers(life);
     }
 
+    /** Returns the loop that drives this member, for tests. */
+    Host host() {
+        return host;
+    }
+
     /** Listens for ZooKeeper clients: on the loopback interface if it has a port number there, or else with TLS on the wanted address. */
     private void openZooKeeperPort(String wanted) {
         OptionalInt loopback = config.zooKeeperPort();

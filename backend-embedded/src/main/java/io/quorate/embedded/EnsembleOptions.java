@@ -200,7 +200,7 @@ public final class EnsembleOptions {
 
         /**
          * Sets after how many bytes of records a member takes a snapshot at the latest, or half of what the nodes take if that is
-         * more; positive, 16 MiB by default. The member keeps up to twice as many in memory, so that a follower that lags a little
+         * more; positive, 16 MiB by default. The log keeps up to twice as many, so that a follower that lags a little
          * needs no snapshot.
          */
         public Builder snapshotBytes(long value) {

@@ -374,7 +374,7 @@ public final class MemberOptions {
 
         /**
          * Sets after how many bytes of records the member takes a snapshot at the latest, or half of what the nodes take if that
-         * is more; positive, 16 MiB by default. It keeps up to twice as many in memory.
+         * is more; positive, 16 MiB by default. A restart replays about as many.
          */
         public Builder snapshotBytes(long value) {
             common.snapshotBytes(value);

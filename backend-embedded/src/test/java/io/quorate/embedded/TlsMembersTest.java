@@ -44,6 +44,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members that know each other by certificates. */
 @Timeout(180)
@@ -351,6 +353,37 @@ class TlsMembersTest {
             }
             try (SSLSocket socket = zooKeeperClient(member, "stranger")) {
                 assertThatThrownBy(() -> exchange(socket, connect)).isInstanceOf(IOException.class);
+            }
+        }
+    }
+
+    /** TLS 1.2 cannot close one direction alone, so that client gets no answer. */
+    @ParameterizedTest
+    @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
+    void connectionEndsIfAClientEndsItsTlsStreamBeforeItsWordIsAnswered(String protocol) throws Exception {
+        try (MemberTrio trio = new MemberTrio(directory, 1)) {
+            EnsembleMember member = startWithZooKeeperPort(trio);
+            PeerAddress address = PeerAddress.parse(member.zooKeeperAddress().orElseThrow());
+            try (Socket connection = new Socket(InetAddress.getLoopbackAddress(), address.port());
+                    SSLSocket secured = zooKeeperClient(connection, "member-2", false)) {
+                secured.setEnabledProtocols(new String[] {protocol});
+                secured.startHandshake();
+                member.host().setPaused(1, true);
+                secured.getOutputStream().write("ruok".getBytes(StandardCharsets.US_ASCII));
+                secured.shutdownOutput();
+                // The port's thread has read both once it has done two more handshakes.
+                for (int i = 0; i < 2; i++) {
+                    try (Socket other = new Socket(InetAddress.getLoopbackAddress(), address.port())) {
+                        zooKeeperClient(other, "member-2", false).startHandshake();
+                    }
+                }
+                member.host().setPaused(1, false);
+
+                byte[] answer = secured.getInputStream().readAllBytes();
+
+                assertThat(answer).asString().isEqualTo(protocol.equals("TLSv1.3") ? "imok" : "");
+                // The connection ends below TLS, too.
+                connection.getInputStream().readAllBytes();
             }
         }
     }

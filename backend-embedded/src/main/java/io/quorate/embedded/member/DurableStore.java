@@ -38,9 +38,6 @@ final class DurableStore implements MemberStore {
 
     private static final Logger log = EscapingLogger.of(DurableStore.class);
 
-    /** How much of the log the store reads at a time. Appends wait that long. */
-    static final int READ_BYTES = 1 << 20;
-
     private interface Task {
         void run() throws IOException;
     }
@@ -195,30 +192,12 @@ final class DurableStore implements MemberStore {
     }
 
     @Override
-    public void readRecords(long from, long to, Consumer<Optional<List<LogRecord>>> reader) {
-        offer(() -> read(from, to, new ArrayList<>(), reader));
-    }
-
-    /** Adds the next part to what was read, and leaves the rest to a later task. */
-    private void read(long from, long to, List<LogRecord> read, Consumer<Optional<List<LogRecord>>> reader) {
-        TransactionLog file = storage().log();
-        boolean isKept = from >= file.firstIndex() && to <= file.durable().index();
-        // A truncation or a received snapshot may have replaced the earlier parts.
-        if (!isKept
-                || !(read.isEmpty()
-                        || file.pointAt(from - 1)
-                                .equals(read.get(read.size() - 1).point()))) {
-            reader.accept(Optional.empty());
-            return;
-        }
-        List<LogRecord> part = file.read(from, to, READ_BYTES);
-        read.addAll(part);
-        long next = from + part.size();
-        if (next > to) {
-            reader.accept(Optional.of(read));
-        } else {
-            offer(() -> read(next, to, read, reader));
-        }
+    public void readRecords(long from, long to, long maxBytes, Consumer<Optional<List<LogRecord>>> reader) {
+        offer(() -> {
+            TransactionLog file = storage().log();
+            boolean isKept = from >= file.firstIndex() && to <= file.durable().index();
+            reader.accept(isKept ? Optional.of(file.read(from, to, maxBytes)) : Optional.empty());
+        });
     }
 
     @Override

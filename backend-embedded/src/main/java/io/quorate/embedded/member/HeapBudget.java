@@ -3,8 +3,8 @@ package io.quorate.embedded.member;
 /**
  * Divides the heap of a member among the things that clients can make grow.
  *
- * <p>The state costs several times its own size. At worst a leader keeps, beside the state, the snapshot that it is writing, and a snapshot
- * and the log after it for each of two followers: six eighths of the heap if the state takes one. A follower that receives a
+ * <p>The state costs several times its own size. At worst a leader keeps, beside the state, the snapshot that it is writing, one that it sends to
+ * each of two followers, and the proposals that wait for them or a log without a disk: six eighths of the heap if the state takes one. A follower that receives a
  * snapshot keeps the former state, the content and the new state. The rest is for requests, connections and the application.
  */
 public record HeapBudget(long heapBytes) {
@@ -35,6 +35,11 @@ public record HeapBudget(long heapBytes) {
     /** Returns how many bytes of records may wait for the disk; more than a leader proposes before they are committed. */
     long backlogBytes() {
         return Math.min(MAX_QUEUE_BYTES, heapBytes / 8);
+    }
+
+    /** Returns how many bytes of proposals may wait for a member that catches up; as many as its connection can queue. */
+    long heldBackBytes() {
+        return Math.min(4 * MAX_QUEUE_BYTES, heapBytes / 8);
     }
 
     /** Returns how many bytes of writes may wait: at a leader for their turn, for their commit, or at a client for their results. */

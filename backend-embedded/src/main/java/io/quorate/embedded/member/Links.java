@@ -4,14 +4,13 @@ import io.quorate.embedded.transport.PeerMessage;
 import io.quorate.embedded.transport.Transport;
 import io.quorate.embedded.zab.Event;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,18 +22,39 @@ final class Links {
     /** No connection has this id. */
     static final long NONE = -1;
 
-    /** How many messages may wait for the store. Beyond that, the receiver had better begin again. */
-    private static final int MAX_HELD_BACK = 1 << 16;
-
     /** How many arrivals are passed on before the member does its other work. */
     private static final int MAX_AT_ONCE = 4096;
 
+    /** A place among the messages of a connection. Later messages wait until it is complete. */
+    final class Place {
+        final long connection;
+        private final ArrayDeque<PeerMessage> messages = new ArrayDeque<>(1);
+        private boolean isComplete;
+
+        private Place(long connection) {
+            this.connection = connection;
+        }
+
+        void send(PeerMessage message) {
+            messages.add(message);
+            release(connection);
+        }
+
+        void complete() {
+            isComplete = true;
+            release(connection);
+        }
+    }
+
+    /** The places of a connection in their order, and the size of the messages that had to wait for them. */
+    private static final class HeldBack {
+        final ArrayDeque<Place> places = new ArrayDeque<>();
+        long bytes;
+    }
+
     private final Transport transport;
     private final Map<Integer, Long> open = new HashMap<>();
-
-    /** The messages that wait on each connection. An empty list is a place that was reserved and is not filled yet. */
-    private final Map<Long, ArrayDeque<List<PeerMessage>>> heldBack = new HashMap<>();
-
+    private final Map<Long, HeldBack> heldBack = new TreeMap<>();
     private final Map<Long, List<byte[]>> receivedSnapshots = new HashMap<>();
 
     Links(Transport transport) {
@@ -75,7 +95,7 @@ final class Links {
                 serving.receive(received.connection(), received.message());
             }
         } else if (arrival instanceof Transport.Arrival.Connected up) {
-            open.put(up.member(), up.connection());
+            opened(up.member(), up.connection());
             protocol.add(new Event.ConnectionUp(up.member(), up.connection()));
             serving.introduceMembers(up.connection());
         } else if (arrival instanceof Transport.Arrival.Disconnected down) {
@@ -86,6 +106,10 @@ final class Links {
     }
 
     // ---- the connections
+
+    void opened(int member, long connection) {
+        open.put(member, connection);
+    }
 
     /** Returns the connection to a member, {@link #NONE} if there is none. */
     long to(int member) {
@@ -108,34 +132,63 @@ final class Links {
      * they may overtake the others.
      */
     void send(long connection, PeerMessage message) {
-        ArrayDeque<List<PeerMessage>> queue = heldBack.get(connection);
-        if (queue == null || message.isUrgent()) {
+        HeldBack held = heldBack.get(connection);
+        if (held == null || message.isUrgent()) {
             transport.send(connection, message);
-        } else if (queue.size() < MAX_HELD_BACK) {
-            queue.add(List.of(message));
-        } else {
-            close(connection);
+            return;
         }
+        held.bytes += message.weight();
+        Place place = reserve(connection);
+        place.send(message);
+        place.complete();
     }
 
-    /** Reserves the next place on a connection. Later messages wait until the caller passes at least one message to the result. */
-    Consumer<List<PeerMessage>> reserve(long connection) {
-        List<PeerMessage> place = new ArrayList<>();
-        heldBack.computeIfAbsent(connection, id -> new ArrayDeque<>()).add(place);
-        return messages -> {
-            place.addAll(messages);
-            release(connection);
-        };
+    /** Reserves the next place on a connection. If the connection is closed, the messages of the place are lost. */
+    Place reserve(long connection) {
+        Place place = new Place(connection);
+        if (memberAt(connection) != 0) {
+            heldBack.computeIfAbsent(connection, id -> new HeldBack()).places.add(place);
+        }
+        return place;
     }
 
+    /** Sends the messages up to the end of the first place that is not complete. */
     private void release(long connection) {
-        ArrayDeque<List<PeerMessage>> queue = heldBack.get(connection);
-        while (queue != null && !queue.isEmpty() && !queue.element().isEmpty()) {
-            queue.remove().forEach(message -> transport.send(connection, message));
+        HeldBack held = heldBack.get(connection);
+        if (held == null) {
+            return;
         }
-        if (queue != null && queue.isEmpty()) {
-            heldBack.remove(connection);
+        while (!held.places.isEmpty()) {
+            Place first = held.places.element();
+            while (!first.messages.isEmpty()) {
+                transport.send(connection, first.messages.remove());
+            }
+            if (!first.isComplete) {
+                return;
+            }
+            held.places.remove();
         }
+        heldBack.remove(connection);
+    }
+
+    /** Returns whether a connection is open and has a place that is not complete. */
+    boolean isHeldBack(long connection) {
+        return heldBack.containsKey(connection);
+    }
+
+    List<Long> heldBackConnections() {
+        return List.copyOf(heldBack.keySet());
+    }
+
+    /** Returns the size of the messages that wait behind the reserved places of a connection. */
+    long heldBackBytes(long connection) {
+        HeldBack held = heldBack.get(connection);
+        return held == null ? 0 : held.bytes;
+    }
+
+    /** Returns the size of the messages that the transport has taken and not sent yet. */
+    long queuedBytes(long connection) {
+        return transport.queuedBytes(connection);
     }
 
     /** Returns the content that arrived last on a connection, and forgets it. */
@@ -145,8 +198,7 @@ final class Links {
     }
 
     void sendToAll(PeerMessage message) {
-        // Sending closes a connection for which too much waits.
-        List.copyOf(open.values()).forEach(connection -> send(connection, message));
+        open.values().forEach(connection -> send(connection, message));
     }
 
     SortedSet<Integer> members() {

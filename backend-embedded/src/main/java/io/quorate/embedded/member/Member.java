@@ -350,7 +350,7 @@ public final class Member {
             if (serving.isServing()) {
                 exclusion = Optional.empty();
             }
-            protocol.add(new Event.Tick());
+            protocol.tick();
             serving.tick();
         } catch (RuntimeException | VirtualMachineError | LinkageError e) {
             fail(e);

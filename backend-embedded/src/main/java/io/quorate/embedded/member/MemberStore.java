@@ -80,8 +80,12 @@ public interface MemberStore {
     /** Reads a snapshot, or finds that it is not kept any more; {@code reader} runs on any thread. */
     void readSnapshot(LogPoint point, Consumer<Optional<List<byte[]>>> reader);
 
-    /** Reads the records with indexes in {@code [from, to]}, or finds that it lacks some by now; {@code reader} runs on any thread. */
-    void readRecords(long from, long to, Consumer<Optional<List<LogRecord>>> reader);
+    /**
+     * Reads the first records with indexes in {@code [from, to]}, or finds that it lacks some by now; {@code reader} runs on any thread.
+     *
+     * @param maxBytes about how much it may read from a disk; the result has at least one record
+     */
+    void readRecords(long from, long to, long maxBytes, Consumer<Optional<List<LogRecord>>> reader);
 
     /** Returns how well the storage does; any thread, at once. */
     default StoreHealth health() {

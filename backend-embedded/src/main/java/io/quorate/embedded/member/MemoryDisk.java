@@ -104,7 +104,7 @@ final class MemoryDisk implements MemberStore {
     }
 
     @Override
-    public void readRecords(long from, long to, Consumer<Optional<List<LogRecord>>> reader) {
+    public void readRecords(long from, long to, long maxBytes, Consumer<Optional<List<LogRecord>>> reader) {
         reader.accept(
                 from > log.base().index() && to <= log.end() ? Optional.of(log.batch(from, to)) : Optional.empty());
     }

@@ -16,10 +16,7 @@ import io.quorate.embedded.zab.ZabPeer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import org.slf4j.Logger;
 
 /**
@@ -35,7 +32,7 @@ final class Protocol implements Effects {
     private final Links links;
     private final MemberStore store;
     private final Replica replica;
-    private final Inbox inbox;
+    private final Transfers transfers;
     /** Protocol violations that were logged, one entry for each kind. Bounded. */
     private final Set<String> told = new HashSet<>();
 
@@ -56,7 +53,7 @@ final class Protocol implements Effects {
         this.links = links;
         this.store = store;
         this.replica = replica;
-        this.inbox = inbox;
+        this.transfers = new Transfers(log, links, store, member.settings.heap(), inbox::add, this::disconnect);
         this.peer = new ZabPeer(member.settings.zab(), 0);
     }
 
@@ -79,6 +76,11 @@ final class Protocol implements Effects {
     /** Leaves an event for the next step. */
     void add(Event event) {
         events.add(event);
+    }
+
+    void tick() {
+        transfers.tick();
+        add(new Event.Tick());
     }
 
     /** Handles all events in one step, so that what they cause shares messages and fsyncs; returns whether there were any. */
@@ -119,13 +121,7 @@ final class Protocol implements Effects {
 
     @Override
     public void sendHistory(long connection, long epoch, long from, long to) {
-        store.readRecords(
-                from,
-                to,
-                sendWhenRead(
-                        connection,
-                        "the records " + from + " to " + to,
-                        records -> List.of(new PeerMessage.Protocol(new Message.Propose(epoch, records, 0, 0)))));
+        transfers.sendHistory(connection, epoch, from, to);
     }
 
     @Override
@@ -136,27 +132,7 @@ final class Protocol implements Effects {
                 links.memberAt(connection),
                 point.index(),
                 epoch);
-        PeerMessage end = new PeerMessage.Protocol(new Message.Snapshot(epoch, point));
-        store.readSnapshot(
-                point,
-                sendWhenRead(
-                        connection,
-                        "the snapshot at " + point,
-                        content -> List.of(new PeerMessage.SnapshotContent(point, content), end)));
-    }
-
-    /** Returns a reader for the store. The messages that it makes keep their place on the connection. */
-    private <T> Consumer<Optional<T>> sendWhenRead(
-            long connection, String what, Function<T, List<PeerMessage>> messages) {
-        Consumer<List<PeerMessage>> place = links.reserve(connection);
-        return read -> inbox.add(() -> {
-            if (read.isPresent()) {
-                place.accept(messages.apply(read.get()));
-            } else {
-                log.warn("member {} no longer has {}; the receiver connects again", member.id(), what);
-                disconnect(connection);
-            }
-        });
+        transfers.sendSnapshot(connection, epoch, point);
     }
 
     /** Closes a connection, if it is open, and leaves the core an event. */

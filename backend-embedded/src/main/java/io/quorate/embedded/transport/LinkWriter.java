@@ -108,7 +108,7 @@ final class LinkWriter {
     }
 
     /**
-     * Returns the part of the limit that a message uses. Snapshots and very long histories do not count. They are in
+     * Returns the part of the limit that a message uses. Snapshots and very long proposals do not count. They are in
      * memory anyway, there is only one for each connection, and the receiver could not get them otherwise. Later
      * messages count.
      */

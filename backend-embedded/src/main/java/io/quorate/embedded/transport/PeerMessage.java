@@ -20,13 +20,17 @@ public sealed interface PeerMessage {
      * overtake nothing, so a member never learns of a commit before the record. An early pong only says that its sender
      * still follows. It does not count in a round, because a member that waits for its history has acknowledged nothing in this
      * epoch. A notification belongs to an election, and neither end of such a connection takes part in one.
-     * Messages do not overtake a history once it is sent, because its parts are signs of life themselves.
      */
     default boolean isUrgent() {
         return this instanceof Protocol protocol
                 && (protocol.message() instanceof Message.Ping
                         || protocol.message() instanceof Message.Pong
                         || protocol.message() instanceof Message.Notification);
+    }
+
+    /** Returns the approximate heap size of the message in bytes. */
+    default long weight() {
+        return PeerMessageCodec.weight(this);
     }
 
     /** A message of the protocol. */

@@ -101,6 +101,12 @@ final class TcpTransport implements Transport {
     }
 
     @Override
+    public long queuedBytes(long connection) {
+        TcpLink link = byId.get(connection);
+        return link == null ? 0 : link.writer.pendingBytes();
+    }
+
+    @Override
     public void gather() {
         gathering = true;
     }

@@ -46,6 +46,11 @@ public interface Transport {
     /** Sends all messages that wait since {@link #gather}. */
     default void flush() {}
 
+    /** Returns the size of the messages that wait to be written to a connection, without a snapshot. */
+    default long queuedBytes(long connection) {
+        return 0;
+    }
+
     /** Closes a connection after the messages that were sent on it. */
     void close(long connection);
 

@@ -116,6 +116,10 @@ final class TlsChannel {
         SSLEngineResult result = engine.wrap(source, encrypted);
         encrypted.flip();
         boolean unused = flush();
+        if (result.getStatus() == SSLEngineResult.Status.CLOSED && source.hasRemaining()) {
+            // Before TLS 1.3, a client that ends its output ends both directions.
+            throw new IOException("the client has ended the TLS connection");
+        }
         return result.bytesConsumed();
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.embedded.log.CorruptStorageException;
 import io.quorate.embedded.log.Disk;
+import io.quorate.embedded.log.LogLimits;
 import io.quorate.embedded.log.MemberStorage;
 import io.quorate.embedded.log.SimulatedDisk;
 import io.quorate.embedded.zab.EpochPromise;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class DurableStoreTest {
 
     private static final int OPERATIONS = 100;
+    private static final int SEGMENT_BYTES = 128 << 10;
 
     @Test
     void closedStoreHoldsNoFileOpenWhicheverFsyncFailed() throws InterruptedException {
@@ -192,66 +194,69 @@ final class DurableStoreTest {
         assertThat(disk.isLocked()).isFalse();
     }
 
-    /** Returns a store with ten records, of which it reads two at a time. */
-    private static StoreLife withLongLog(SimulatedDisk disk) throws InterruptedException {
+    private static StoreLife withTenRecords(SimulatedDisk disk) throws InterruptedException {
         StoreLife life = new StoreLife(disk);
         life.store.open(life);
         life.store.persistPromise(1, new EpochPromise(1, 2, 1, true));
-        life.store.append(1, life.records(10, DurableStore.READ_BYTES * 2 / 5));
+        life.store.append(1, life.records(10, 10_000));
         life.work();
         return life;
     }
 
     @Test
-    void appendDoesNotWaitUntilALongHistoryIsRead() throws InterruptedException {
-        StoreLife life = withLongLog(new SimulatedDisk());
+    void readsOnlyAsManyRecordsAsItMay() throws InterruptedException {
+        StoreLife life = withTenRecords(new SimulatedDisk());
         List<LogRecord> read = new ArrayList<>();
-        life.told.clear();
 
-        life.store.readRecords(2, 10, records -> {
-            assertThat(life.told).as("completed appends").hasSize(1);
-            read.addAll(records.orElseThrow());
-        });
-        life.store.append(1, life.records(1));
+        life.store.readRecords(2, 10, 35_000, records -> read.addAll(records.orElseThrow()));
         life.work();
 
-        assertThat(read.stream().map(LogRecord::point))
-                .containsExactlyElementsOf(life.records.subList(1, 10).stream()
-                        .map(LogRecord::point)
-                        .toList());
+        assertThat(read).extracting(LogRecord::index).containsExactly(2L, 3L, 4L);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"truncated", "truncated and written again", "replaced by a snapshot"})
-    void historyThatChangesWhileItIsReadIsNotDelivered(String change) throws InterruptedException {
-        StoreLife life = withLongLog(new SimulatedDisk());
+    @ValueSource(booleans = {false, true})
+    void recordsThatAreGoneDoNotFailTheStore(boolean truncated) throws InterruptedException {
+        StoreLife life = withTenRecords(new SimulatedDisk());
         List<Optional<List<LogRecord>>> read = new ArrayList<>();
-
-        life.store.readRecords(1, 10, read::add);
-        if (change.startsWith("truncated")) {
-            life.store.truncate(1, 1);
-            life.records.subList(1, 10).clear();
+        if (truncated) {
+            life.store.truncate(1, 9);
         } else {
             LogPoint point = new LogPoint(1, 40, 123);
             life.store.install(1, new MemberStore.Received(point, 78, Roster.EMPTY, List.of(new byte[100])));
         }
-        if (change.endsWith("again")) {
-            life.store.append(1, life.records(9));
-        }
+
+        life.store.readRecords(1, 10, 1, read::add);
         life.work();
 
         assertThat(life.failure).isNull();
         assertThat(read).containsExactly(Optional.empty());
     }
 
+    /** A restart needs none of these records, but the leader offers them to its followers. */
     @Test
-    void damagedHistoryFailsTheStoreAndIsNotDelivered() throws InterruptedException {
-        SimulatedDisk disk = new SimulatedDisk();
-        StoreLife life = withLongLog(disk);
-        List<Optional<List<LogRecord>>> read = new ArrayList<>();
-        disk.flip("seg-0000000000000001", 3 * DurableStore.READ_BYTES, 1);
+    void recordsBetweenTheBaseAndTheOnlySnapshotStay() throws InterruptedException {
+        StoreLife life = withTenRecords(new SimulatedDisk());
+        life.store.append(1, life.records(40, 10_000));
+        life.store.keepSnapshot(life.records.get(49).point(), 77, 20, List.of(new byte[100]));
+        life.work();
+        List<Boolean> found = new ArrayList<>();
 
-        life.store.readRecords(1, 10, read::add);
+        life.store.readRecords(1, 50, 1, records -> found.add(records.isPresent()));
+        life.store.readRecords(21, 50, 1, records -> found.add(records.isPresent()));
+        life.work();
+
+        assertThat(found).containsExactly(false, true);
+    }
+
+    @Test
+    void damagedRecordFailsTheStoreAndIsNotDelivered() throws InterruptedException {
+        SimulatedDisk disk = new SimulatedDisk();
+        StoreLife life = withTenRecords(disk);
+        List<Optional<List<LogRecord>>> read = new ArrayList<>();
+        disk.flip("seg-0000000000000001", 50_000, 1);
+
+        life.store.readRecords(1, 10, Long.MAX_VALUE, read::add);
         life.work();
 
         assertThat(life.failure).isInstanceOf(CorruptStorageException.class);
@@ -396,6 +401,11 @@ final class DurableStoreTest {
             @Override
             public Disk member(int id) {
                 return disk;
+            }
+
+            @Override
+            public LogLimits limits() {
+                return new LogLimits(SEGMENT_BYTES, SEGMENT_BYTES, SEGMENT_BYTES / 2, 3, 0);
             }
         };
     }

@@ -85,6 +85,9 @@ public final class SteppedStore implements MemberStore {
 
     private static final long LITTLE_ROOM = 8_000;
 
+    /** So little that the short histories of a simulation have several parts. */
+    private static final long PART_BYTES = 1_000;
+
     private record Asked(long generation, long last, List<LogRecord> records) {}
 
     private final SimulatedDisk disk;
@@ -243,8 +246,8 @@ public final class SteppedStore implements MemberStore {
     }
 
     @Override
-    public void readRecords(long from, long to, Consumer<Optional<List<LogRecord>>> reader) {
-        store.readRecords(from, to, records -> {
+    public void readRecords(long from, long to, long maxBytes, Consumer<Optional<List<LogRecord>>> reader) {
+        store.readRecords(from, to, Math.min(maxBytes, PART_BYTES), records -> {
             if (!dead) {
                 reader.accept(records);
             }

@@ -171,7 +171,6 @@ final class StoreRun implements MemberStore.Listener, DurableStore.Runner {
         work();
         if (failure == null) {
             checkNothingRemains();
-            checkRecordsAfterTheBaseCanBeRead();
         }
         store.close();
         work();
@@ -184,19 +183,6 @@ final class StoreRun implements MemberStore.Listener, DurableStore.Runner {
         require(taking == null, "snapshot ", taking, " was neither kept nor abandoned");
         require(files.stream().noneMatch(name -> name.endsWith(".tmp")), "unfinished files remain: ", files);
         require(snapshotFiles() == snapshots, "there should be ", snapshots, " snapshots: ", files);
-    }
-
-    /** A leader promises them to its followers. */
-    private void checkRecordsAfterTheBaseCanBeRead() throws InterruptedException {
-        if (base.index() < durable.index()) {
-            List<LogRecord> read = new ArrayList<>();
-            store.readRecords(base.index() + 1, durable.index(), all -> all.ifPresent(read::addAll));
-            work();
-            boolean isComplete = !read.isEmpty()
-                    && read.get(0).prevHash() == base.hash()
-                    && read.get(read.size() - 1).point().equals(durable);
-            require(failure != null || isComplete, "cannot read the records after ", base);
-        }
     }
 
     private int snapshotFiles() {

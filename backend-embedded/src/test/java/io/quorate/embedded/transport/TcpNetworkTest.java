@@ -133,7 +133,7 @@ class TcpNetworkTest {
     }
 
     /**
-     * A member that was away for long receives its missing records in one message. The sender must not treat it as a
+     * A leader sends a new follower all records that its own disk lacks in one message. The sender must not treat it as a
      * receiver that reads nothing.
      */
     @Test
@@ -159,9 +159,11 @@ class TcpNetworkTest {
             for (int i = 0; i < 150; i++) {
                 pair.one.transport.send(pair.forth, proposal);
             }
+            assertThat(pair.one.transport.queuedBytes(pair.forth)).isPositive();
             for (int i = 0; i < 150; i++) {
                 assertThat(pair.two.awaitMessage()).isInstanceOf(PeerMessage.Protocol.class);
             }
+            assertThat(pair.one.transport.queuedBytes(pair.forth)).isZero();
         }
     }
 

@@ -83,8 +83,8 @@ final class FaultyStore implements MemberStore {
     }
 
     @Override
-    public void readRecords(long from, long to, Consumer<Optional<List<LogRecord>>> reader) {
-        store.readRecords(from, to, reader);
+    public void readRecords(long from, long to, long maxBytes, Consumer<Optional<List<LogRecord>>> reader) {
+        store.readRecords(from, to, maxBytes, reader);
     }
 
     @Override
