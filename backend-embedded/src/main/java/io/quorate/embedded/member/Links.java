@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The open connections of a member, with the messages that must not overtake a snapshot or a history that the store still reads, and the content of received snapshots that the
+ * The open connections of a member, with the messages that wait for {@link Transfers}, and the content of received snapshots that the
  * protocol has not asked for yet. Confined to the member's thread.
  */
 final class Links {

@@ -104,7 +104,7 @@ final class Snapshots {
     }
 
     /**
-     * Estimates the heap that a part of the log needs while a member recovers it, or has no disk. {@link Replica} and the window of
+     * Estimates the heap that a part of the log needs during a recovery, or in a member without a disk. {@link Replica} and the window of
      * proposals limit the decoded copies of payloads.
      */
     private static long heapOf(long records, long payloadBytes) {

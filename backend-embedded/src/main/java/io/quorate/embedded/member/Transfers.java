@@ -12,7 +12,7 @@ import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 
 /**
- * Sends a member that lags what only the leader's store has: a snapshot, and the history after it. Later messages wait in {@link Links}.
+ * Sends snapshots and histories from the leader's store to members that lag. Later messages wait in {@link Links}.
  *
  * <p>A history is read and sent in parts, and no faster than the connection takes it. So it needs little heap, the leader's appends wait for
  * one part only, and a receiver that has to begin again keeps the parts that it got. Confined to the member's thread.
@@ -111,7 +111,10 @@ final class Transfers {
 
     private void giveUp(long connection, String reason) {
         if (links.isHeldBack(connection)) {
-            log.warn("member {} has to catch up again, because {}", links.memberAt(connection), reason);
+            log.warn(
+                    "the leader closes its connection to member {}, which has to catch up again: {}",
+                    links.memberAt(connection),
+                    reason);
             disconnect.accept(connection);
         }
     }
