@@ -138,9 +138,10 @@ final class Links {
             return;
         }
         held.bytes += message.weight();
-        Place place = reserve(connection);
-        place.send(message);
-        place.complete();
+        if (!held.places.getLast().isComplete) {
+            reserve(connection).complete();
+        }
+        held.places.getLast().messages.add(message);
     }
 
     /** Reserves the next place on a connection. If the connection is closed, the messages of the place are lost. */
