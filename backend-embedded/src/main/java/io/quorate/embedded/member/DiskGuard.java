@@ -178,6 +178,9 @@ final class DiskGuard {
         }
         if (member.isServing() && health.isBlocked()) {
             member.leave(health.full() ? "its disk is full" : "its disk stalls");
+        } else if (member.role() == RoleName.LEADING && health.isBlocked()) {
+            // It was just elected. Its followers would wait in vain for its epoch or its history.
+            member.add(new Event.HandOver());
         }
     }
 

@@ -1,0 +1,105 @@
+package io.quorate.embedded.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.embedded.transport.Driving;
+import io.quorate.embedded.transport.InMemoryNetwork;
+import io.quorate.embedded.tree.TreeLimits;
+import io.quorate.embedded.zab.ZabConfig;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.helpers.NOPLoggerFactory;
+
+/** Steps three members by hand. Of members with equal logs, the one with the largest id wins an election. */
+final class DiskGuardTest {
+
+    private static final StoreHealth FULL =
+            new StoreHealth(StoreHealth.GOOD.space(), true, false, false, Optional.empty());
+
+    private final InMemoryNetwork network = new InMemoryNetwork();
+    private final Map<Integer, MemberSlot> slots = new HashMap<>();
+    private final List<Member> members = new ArrayList<>();
+    private boolean full;
+
+    private Member start(int id, UnaryOperator<MemberStore> storage) {
+        MemberSettings settings = new MemberSettings(
+                ZabConfig.of(id, id, List.of(1, 2, 3), ZabConfig.OLDEST_FORMAT),
+                TreeLimits.DEFAULT,
+                100,
+                1 << 20,
+                new HeapBudget(1L << 30),
+                1_000_000,
+                () -> 0,
+                () -> 0,
+                new NOPLoggerFactory());
+        MemberSlot slot = slots.computeIfAbsent(id, absent -> new MemberSlot(id, null, 1, Driving.NONE));
+        slot.start(settings, network, storage, () -> {});
+        Member member = slot.member().orElseThrow();
+        members.add(member);
+        return member;
+    }
+
+    /** Returns a store that finds no room for an operation, and lets all later ones wait. */
+    private MemberStore fillingUpAt(String operation, MemberStore store) {
+        return (MemberStore) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {MemberStore.class}, (proxy, method, arguments) -> {
+                    full |= method.getName().equals(operation);
+                    if (!full) {
+                        return method.invoke(store, arguments);
+                    }
+                    return method.getName().equals("health") ? FULL : null;
+                });
+    }
+
+    private void tick() {
+        boolean worked = true;
+        while (worked) {
+            worked = false;
+            for (Member member : members) {
+                worked |= member.runOnce();
+            }
+        }
+        members.forEach(Member::tick);
+    }
+
+    private int ticksUntil(BooleanSupplier condition) {
+        int ticks = 0;
+        for (; !condition.getAsBoolean(); ticks++) {
+            assertThat(ticks).isLessThan(1_000);
+            tick();
+        }
+        return ticks;
+    }
+
+    /** Gives members 2 and 3 a log, so that the next leader has to read it for member 1. */
+    private void runWithoutTheFirst() {
+        Member second = start(2, store -> store);
+        Member third = start(3, store -> store);
+        ticksUntil(() -> second.isServing() && third.isServing());
+        members.forEach(Member::kill);
+        ticksUntil(() -> second.isReleased() && third.isReleased());
+        members.clear();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"persistPromise", "append"})
+    void othersTakeOverSoonIfTheDiskOfANewLeaderFills(String operation) {
+        runWithoutTheFirst();
+        Member first = start(1, store -> store);
+        Member second = start(2, store -> store);
+        start(3, store -> fillingUpAt(operation, store));
+
+        int ticks = ticksUntil(() -> first.takesWrites() || second.takesWrites());
+
+        assertThat(full).isTrue();
+        assertThat(ticks).isLessThan(first.settings.zab().electionTicks());
+    }
+}
