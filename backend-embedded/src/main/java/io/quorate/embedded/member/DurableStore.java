@@ -89,8 +89,16 @@ final class DurableStore implements MemberStore {
     private boolean waiting;
     private @Nullable MemberStorage storage;
     private Outline outline = new Outline(EpochPromise.NONE, LogPoint.GENESIS, 0);
-    private long installations;
     private boolean failed;
+
+    /** The member's own snapshot, from its first part until it is published or abandoned. */
+    private @Nullable SnapshotWriter own;
+
+    /** Whether another thread writes a part of it. */
+    private boolean writesPart;
+
+    /** Whether a received snapshot has overtaken it during that. */
+    private boolean overtaken;
 
     /** The failure that the member has not heard of yet. */
     private @Nullable Throwable untold;
@@ -163,7 +171,11 @@ final class DurableStore implements MemberStore {
     @Override
     public void install(long generation, Received snapshot) {
         Storing installation = () -> {
-            installations++;
+            if (writesPart) {
+                overtaken = true;
+            } else {
+                discardOwn();
+            }
             LogPoint point = snapshot.point();
             SnapshotWriter writer =
                     fill(storage().beginReceiving(new Snapshot(point, snapshot.digest())), snapshot.content());
@@ -220,39 +232,54 @@ final class DurableStore implements MemberStore {
     // ---- snapshots
 
     @Override
-    public void keepSnapshot(LogPoint point, long digest, long baseIndex, List<byte[]> content) {
-        offer(() -> {
-            SnapshotWriter writer;
-            try {
-                writer = storage().beginSnapshot(new Snapshot(point, digest));
-            } catch (StorageFullException e) {
-                abandoned(e);
-                return;
-            }
-            long begun = installations;
-            try {
-                runner.beside(() -> fillAndPublish(writer, content, baseIndex, begun));
-            } catch (OutOfMemoryError e) {
-                // The process can start no thread now. The log keeps everything until the next snapshot.
-                writer.abandon();
-                abandoned(e);
-            }
-        });
+    public void addToSnapshot(LogPoint point, long digest, List<byte[]> part) {
+        Snapshot snapshot = new Snapshot(point, digest);
+        offer(() -> writeBeside(snapshot, part, false, writer -> listener().snapshotPartWritten()));
     }
 
-    /** Beside the storage's thread. */
-    private void fillAndPublish(SnapshotWriter writer, List<byte[]> content, long baseIndex, long begun) {
-        try (writer) {
-            for (byte[] chunk : content) {
+    @Override
+    public void keepSnapshot(LogPoint point, long digest, long baseIndex, List<byte[]> lastPart) {
+        Snapshot snapshot = new Snapshot(point, digest);
+        offer(() -> writeBeside(snapshot, lastPart, true, writer -> publish(writer, baseIndex)));
+    }
+
+    /** Lets another thread write a part. {@code then} runs on the storage's thread, unless the snapshot is abandoned. */
+    private void writeBeside(Snapshot snapshot, List<byte[]> part, boolean isLast, Consumer<SnapshotWriter> then) {
+        SnapshotWriter writer;
+        try {
+            writer = own == null ? storage().beginSnapshot(snapshot) : own;
+        } catch (StorageFullException e) {
+            abandon(e);
+            return;
+        }
+        own = writer;
+        writesPart = true;
+        overtaken = false;
+        try {
+            runner.beside(() -> write(writer, part, isLast, then));
+        } catch (OutOfMemoryError e) {
+            // The process can start no thread now. The log keeps everything until the next snapshot.
+            abandon(e);
+        }
+    }
+
+    /** Runs beside the storage's thread. */
+    private void write(SnapshotWriter writer, List<byte[]> part, boolean isLast, Consumer<SnapshotWriter> then) {
+        try {
+            for (byte[] chunk : part) {
                 if (closing) {
                     return;
                 }
                 SnapshotChunks.write(writer, chunk);
             }
-            writer.finish();
-            offer(() -> publish(writer, baseIndex, begun));
+            if (isLast) {
+                writer.finish();
+            }
+            offer(() -> onWritten(writer, then));
         } catch (DiskFullException e) {
-            offer(() -> abandoned(e));
+            // At once, because the storage's thread may be waiting for the space.
+            writer.abandon();
+            offer(() -> abandon(e));
         } catch (IOException | RuntimeException | VirtualMachineError | LinkageError e) {
             offer(() -> {
                 throw new IOException(printable("writing " + writer.snapshot() + " failed: " + e.getMessage()), e);
@@ -260,12 +287,27 @@ final class DurableStore implements MemberStore {
         }
     }
 
-    private void publish(SnapshotWriter writer, long baseIndex, long begun) {
-        if (begun != installations) {
-            writer.abandon();
+    private void onWritten(SnapshotWriter writer, Consumer<SnapshotWriter> then) {
+        writesPart = false;
+        if (overtaken) {
+            discardOwn();
             listener().snapshotAbandoned();
-            return;
+        } else {
+            then.accept(writer);
         }
+    }
+
+    private void discardOwn() {
+        SnapshotWriter discarded = own;
+        own = null;
+        writesPart = false;
+        if (discarded != null) {
+            discarded.abandon();
+        }
+    }
+
+    private void publish(SnapshotWriter writer, long baseIndex) {
+        own = null;
         MemberStorage open = storage();
         open.publish(writer);
         LogPoint point = writer.snapshot().point();
@@ -287,7 +329,8 @@ final class DurableStore implements MemberStore {
         }
     }
 
-    private void abandoned(Throwable cause) {
+    private void abandon(Throwable cause) {
+        discardOwn();
         log.warn(
                 "member {} can take no snapshot now, and keeps its log instead: {}",
                 recovery.member,
@@ -394,7 +437,9 @@ final class DurableStore implements MemberStore {
         }
         try {
             runner.awaitBeside();
-            open.close();
+            try (open) {
+                discardOwn();
+            }
         } catch (InterruptedException e) {
             log.warn("the storage of member {} was interrupted while it waited for a snapshot", recovery.member);
         } catch (RuntimeException | Error e) {

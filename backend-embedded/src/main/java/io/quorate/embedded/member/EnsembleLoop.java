@@ -180,7 +180,10 @@ public final class EnsembleLoop implements Runnable, Driving {
             boolean finished;
             try {
                 finished = drive(rounds, untilPromised) && !work.isDone();
+                boolean hadMore = hasMore;
                 runInBackground();
+                // The loop's thread may sleep until the next tick unless it learns of new background work.
+                finished &= hadMore || !hasMore;
                 helped = true;
             } finally {
                 driving.unlock();
@@ -241,7 +244,7 @@ public final class EnsembleLoop implements Runnable, Driving {
      * @return the longest time that the thread may sleep afterwards, in nanoseconds
      */
     private long runInBackgroundUnlessHelped() {
-        if (!helped) {
+        if (!helped || !hasMore) {
             runInBackground();
         }
         long pause = helped || worked ? BACKGROUND_PAUSE_NANOS : 0;

@@ -53,6 +53,11 @@ final class Inbox implements MemberStore.Listener {
     }
 
     @Override
+    public void snapshotPartWritten() {
+        add(member.snapshots::partWritten);
+    }
+
+    @Override
     public void snapshotAbandoned() {
         add(member.snapshots::abandoned);
     }

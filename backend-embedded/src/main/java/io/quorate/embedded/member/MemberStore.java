@@ -49,6 +49,9 @@ public interface MemberStore {
         /** The storage has failed; nothing else completes any more. */
         void failed(Throwable cause);
 
+        /** The part of a snapshot from {@link MemberStore#addToSnapshot} is written. */
+        void snapshotPartWritten();
+
         /** A snapshot that was to be kept was not, and will not be; nothing else changed. */
         void snapshotAbandoned();
 
@@ -74,8 +77,17 @@ public interface MemberStore {
     /** Replaces everything by a received snapshot. */
     void install(long generation, Received snapshot);
 
-    /** Keeps a snapshot of the member's own state and drops the records up to {@code baseIndex}, which is not before the last snapshot. */
-    void keepSnapshot(LogPoint point, long digest, long baseIndex, List<byte[]> content);
+    /**
+     * Writes a part of a snapshot of the member's own state; ends with {@link Listener#snapshotPartWritten} or {@link
+     * Listener#snapshotAbandoned}. Wait for that before you pass the next part. {@link #install} discards the parts.
+     */
+    void addToSnapshot(LogPoint point, long digest, List<byte[]> part);
+
+    /**
+     * Writes the last or only part of such a snapshot, keeps the snapshot, and drops the records up to {@code baseIndex}, which is not before
+     * the last snapshot.
+     */
+    void keepSnapshot(LogPoint point, long digest, long baseIndex, List<byte[]> lastPart);
 
     /** Reads a snapshot, or finds that it is not kept any more; {@code reader} runs on any thread. */
     void readSnapshot(LogPoint point, Consumer<Optional<List<byte[]>>> reader);

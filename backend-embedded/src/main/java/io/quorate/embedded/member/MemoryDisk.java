@@ -6,6 +6,7 @@ import io.quorate.embedded.zab.Event;
 import io.quorate.embedded.zab.LogPoint;
 import io.quorate.embedded.zab.LogRecord;
 import io.quorate.embedded.zab.StorageCompletion;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -25,6 +26,9 @@ final class MemoryDisk implements MemberStore {
     // A leader may have decided to send the snapshot before the newest one.
     private LogPoint previous = LogPoint.GENESIS;
     private List<byte[]> previousContent = List.of();
+    /** The content so far of the snapshot that the member is taking. */
+    private final List<byte[]> parts = new ArrayList<>();
+
     private @Nullable Listener listener;
 
     private Listener listener() {
@@ -38,6 +42,7 @@ final class MemoryDisk implements MemberStore {
     @Override
     public void open(Listener newListener) {
         listener = newListener;
+        parts.clear();
         long end = outline.end().index();
         List<LogRecord> records = end == snapshot.index() ? List.of() : log.batch(snapshot.index() + 1, end);
         log.compact(snapshot.index());
@@ -75,6 +80,7 @@ final class MemoryDisk implements MemberStore {
     @Override
     public void install(long generation, Received received) {
         LogPoint point = received.point();
+        parts.clear();
         log.restart(point);
         outline.installed(point, received.roster());
         snapshot = point;
@@ -83,14 +89,22 @@ final class MemoryDisk implements MemberStore {
     }
 
     @Override
-    public void keepSnapshot(LogPoint point, long digest, long baseIndex, List<byte[]> newContent) {
+    public void addToSnapshot(LogPoint point, long digest, List<byte[]> part) {
+        parts.addAll(part);
+        listener().snapshotPartWritten();
+    }
+
+    @Override
+    public void keepSnapshot(LogPoint point, long digest, long baseIndex, List<byte[]> lastPart) {
+        parts.addAll(lastPart);
         log.compact(baseIndex);
         LogPoint base = log.base();
         outline.compacted(point, base);
         previous = snapshot;
         previousContent = content;
         snapshot = point;
-        content = newContent;
+        content = List.copyOf(parts);
+        parts.clear();
         done(new Event.SnapshotTaken(point, base));
     }
 

@@ -8,12 +8,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The snapshots that a member takes of its own state: when one is due, and the one that is being written, a piece with each
- * step, while the state goes on. Confined to the member's thread.
+ * Decides when a member takes a snapshot of its own state, and writes it in small pieces while the state changes. The pieces go to the store
+ * in parts, so that a member with a disk never has a whole snapshot in its heap. Confined to the member's thread.
  */
 final class Snapshots {
 
     private static final int CHUNK_BYTES = 256 * 1024;
+
+    /** The size from which the chunks go to the store as a part. */
+    static final int PART_BYTES = 8 * CHUNK_BYTES;
 
     /** How much of a snapshot is written at a time. It takes a few microseconds, which may delay a write of a client. */
     private static final int PIECE_BYTES = 1024;
@@ -45,10 +48,12 @@ final class Snapshots {
     private final long afterBytes;
     private final long maxLogBytes;
     private @Nullable SnapshotWriter writer;
-    private List<byte[]> chunks = new ArrayList<>();
+    private final List<byte[]> chunks = new ArrayList<>();
     private Start present = new Start(LogPoint.GENESIS, 0, 0);
     private Start last = present;
     private long logBase;
+
+    /** Whether the store has a part that it has not reported yet. */
     private boolean storing;
 
     /** Whether a recovered or received snapshot has replaced the one that is being stored. */
@@ -72,11 +77,14 @@ final class Snapshots {
         drop();
     }
 
-    /** Writes the next piece, or begins a snapshot if one is due; returns whether there is more to write. */
+    /** Writes the next piece, or begins a snapshot if one is due; returns whether it could write more at once. */
     boolean step(boolean mayBegin) {
         if (replica.isInstalling()) {
             // The log begins behind the received state already, and knows nothing of where this one stands.
             drop();
+            return false;
+        }
+        if (storing) {
             return false;
         }
         SnapshotWriter writing = writer;
@@ -84,14 +92,22 @@ final class Snapshots {
             return mayBegin && begin();
         }
         int bytes = writing.advance(PIECE_BYTES);
-        boolean isLast = writing.isEnded();
-        if (isLast || bytes >= CHUNK_BYTES) {
+        if (writing.isEnded()) {
             chunks.addAll(writing.take());
-        }
-        if (isLast) {
             store();
+        } else if (bytes >= CHUNK_BYTES) {
+            chunks.addAll(writing.take());
+            storePartIfFull();
         }
-        return !isLast;
+        return !storing;
+    }
+
+    private void storePartIfFull() {
+        if (chunks.stream().mapToLong(chunk -> chunk.length).sum() >= PART_BYTES) {
+            storing = true;
+            store.addToSnapshot(present.point(), present.digest(), List.copyOf(chunks));
+            chunks.clear();
+        }
     }
 
     boolean isUnderWay() {
@@ -119,7 +135,7 @@ final class Snapshots {
     }
 
     private boolean begin() {
-        if (storing || pause > 0 || !isDue()) {
+        if (pause > 0 || !isDue()) {
             return false;
         }
         StateMachine state = replica.state();
@@ -155,6 +171,12 @@ final class Snapshots {
         pause = Math.max(0, pause - 1);
     }
 
+    /** Continues after the store has written a part. */
+    void partWritten() {
+        storing = false;
+        replaced = false;
+    }
+
     /**
      * The storage keeps the snapshot and has dropped the log up to a point.
      *
@@ -176,6 +198,7 @@ final class Snapshots {
         storing = false;
         pause = replaced ? 0 : PAUSE_TICKS;
         replaced = false;
+        drop();
     }
 
     private void drop() {
@@ -184,6 +207,6 @@ final class Snapshots {
             dropped.close();
         }
         writer = null;
-        chunks = new ArrayList<>();
+        chunks.clear();
     }
 }

@@ -93,8 +93,12 @@ final class DurableStoreTest {
             store.append(1, records(10));
             work();
             LogPoint end = records.get(9).point();
-            store.keepSnapshot(end, 77, 0, List.of(new byte[1_000]));
+            store.addToSnapshot(end, 77, List.of(new byte[100_000]));
             work();
+            if (abandoned == 0) {
+                store.keepSnapshot(end, 77, 0, List.of(new byte[1_000]));
+                work();
+            }
             store.append(1, records(5));
             store.truncate(1, 12);
             store.install(
@@ -167,6 +171,9 @@ final class DurableStoreTest {
         public void failed(Throwable cause) {
             failure = cause;
         }
+
+        @Override
+        public void snapshotPartWritten() {}
 
         @Override
         public void snapshotAbandoned() {
@@ -247,6 +254,42 @@ final class DurableStoreTest {
         life.work();
 
         assertThat(found).containsExactly(false, true);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void closedStoreDeletesAnUnfinishedSnapshot(boolean partIsReported) throws InterruptedException {
+        SimulatedDisk disk = new SimulatedDisk();
+        StoreLife life = withTenRecords(disk);
+        life.store.addToSnapshot(life.records.get(9).point(), 77, List.of(new byte[100_000]));
+        if (partIsReported) {
+            life.work();
+        }
+
+        life.store.close();
+        life.work();
+
+        assertThat(disk.openFiles()).isZero();
+        assertThat(disk.list()).noneMatch(name -> name.startsWith("snap-"));
+    }
+
+    /** The appends need the space, and the storage's thread does nothing else until they have it. */
+    @Test
+    void partWithoutRoomFreesTheSpaceOfTheEarlierParts() throws InterruptedException {
+        SimulatedDisk disk = new SimulatedDisk();
+        StoreLife life = withTenRecords(disk);
+        LogPoint point = life.records.get(9).point();
+        life.store.addToSnapshot(point, 77, List.of(new byte[1 << 20]));
+        life.work();
+        disk.limitTo(disk.used());
+        life.store.addToSnapshot(point, 77, List.of(new byte[1 << 20]));
+        life.store.append(1, life.records(10, 10_000));
+
+        life.work();
+
+        assertThat(life.store.waitsForRoom()).isFalse();
+        assertThat(life.abandoned).isEqualTo(1);
+        assertThat(life.failure).isNull();
     }
 
     @Test

@@ -11,17 +11,20 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 final class EnsembleLoopTest {
 
     private static final String NAME = "loop-test";
 
-    /** Work that is there whenever somebody says so, and counts who looks for it. */
+    /** Work that a test makes. It counts how often the loop's thread looks for it. */
     private static final class Counted implements EnsembleLoop.Work {
         final AtomicInteger pieces = new AtomicInteger();
         final AtomicInteger done = new AtomicInteger();
         final AtomicInteger looksOfThread = new AtomicInteger();
+        final AtomicInteger backgroundPieces = new AtomicInteger();
         volatile Runnable whenDone = () -> {};
         final AtomicBoolean over = new AtomicBoolean();
         final AtomicLong timerAt = new AtomicLong(Long.MAX_VALUE);
@@ -38,6 +41,11 @@ final class EnsembleLoopTest {
                 whenDone.run();
             }
             return found > 0;
+        }
+
+        @Override
+        public boolean runInBackground() {
+            return backgroundPieces.updateAndGet(left -> Math.max(0, left - 1)) > 0;
         }
 
         @Override
@@ -111,6 +119,25 @@ final class EnsembleLoopTest {
 
         assertThat(work.done).hasValue(100);
         awaitNoLookSince(looks);
+    }
+
+    /** Otherwise an idle member would write one part of a snapshot for each tick. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void threadDoesNewBackgroundWorkBeforeTheNextTick(boolean helperFindsIt) {
+        startAndAwaitSleep();
+        loop.signal();
+        loop.help();
+
+        work.backgroundPieces.set(10);
+        if (helperFindsIt) {
+            loop.signal();
+            loop.help();
+        } else {
+            loop.wakeUp();
+        }
+
+        await().until(() -> work.backgroundPieces.get() == 0);
     }
 
     @Test

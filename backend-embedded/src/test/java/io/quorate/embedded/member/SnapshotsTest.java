@@ -6,6 +6,7 @@ import io.quorate.embedded.tree.NodeChange;
 import io.quorate.embedded.tree.NodeKind;
 import io.quorate.embedded.tree.Result;
 import io.quorate.embedded.tree.SnapshotWriter;
+import io.quorate.embedded.tree.StateMachine;
 import io.quorate.embedded.tree.TreeLimits;
 import io.quorate.embedded.tree.Txn;
 import io.quorate.embedded.tree.TxnCodec;
@@ -30,38 +31,46 @@ class SnapshotsTest {
     private final MemberStore store = new MemoryDisk();
     private final List<Event.SnapshotTaken> taken = new ArrayList<>();
     private long index;
+    private int parts;
+
+    private final MemberStore.Listener listener = new MemberStore.Listener() {
+        @Override
+        public void recovered(MemberStore.Recovered recovered) {
+            replica.recovered(recovered);
+        }
+
+        @Override
+        public void completed(Event completion) {
+            if (completion instanceof Event.SnapshotTaken snapshot) {
+                taken.add(snapshot);
+            }
+        }
+
+        @Override
+        public void failed(Throwable cause) {
+            throw new AssertionError(cause);
+        }
+
+        @Override
+        public void snapshotPartWritten() {
+            parts++;
+        }
+
+        @Override
+        public void snapshotAbandoned() {
+            throw new AssertionError("memory has room");
+        }
+
+        @Override
+        public void closed() {}
+    };
 
     private Snapshots snapshots(int afterRecords, long afterBytes) {
         return snapshots(afterRecords, afterBytes, 1L << 30);
     }
 
     private Snapshots snapshots(int afterRecords, long afterBytes, long heapBytes) {
-        store.open(new MemberStore.Listener() {
-            @Override
-            public void recovered(MemberStore.Recovered recovered) {
-                replica.recovered(recovered);
-            }
-
-            @Override
-            public void completed(Event completion) {
-                if (completion instanceof Event.SnapshotTaken snapshot) {
-                    taken.add(snapshot);
-                }
-            }
-
-            @Override
-            public void failed(Throwable cause) {
-                throw new AssertionError(cause);
-            }
-
-            @Override
-            public void snapshotAbandoned() {
-                throw new AssertionError("memory has room");
-            }
-
-            @Override
-            public void closed() {}
-        });
+        store.open(listener);
         apply(new Txn.OpenSession(new byte[Txn.OpenSession.PASSWORD_BYTES], 1_000, "test", 1));
         return new Snapshots(
                 replica,
@@ -111,11 +120,114 @@ class SnapshotsTest {
 
     /** Lets it do all that is to be done, and returns the indexes of the snapshots so far. */
     private List<Long> taken(Snapshots snapshots) {
-        while (snapshots.step(true)) {
-            // The next piece.
+        while (writePart(snapshots)) {
+            snapshots.partWritten();
         }
         taken.forEach(snapshot -> snapshots.stored(snapshot.base()));
         return taken.stream().map(snapshot -> snapshot.snapshot().index()).toList();
+    }
+
+    /** Writes as many pieces as possible, and returns whether the store got a part other than the last one. */
+    private boolean writePart(Snapshots snapshots) {
+        int before = parts;
+        while (snapshots.step(true)) {
+            // The next piece.
+        }
+        return parts > before;
+    }
+
+    /** Creates a state of three and a half parts, whose snapshot is due. */
+    private Snapshots snapshotsOfALargeState() {
+        Snapshots snapshots = snapshots(10, Long.MAX_VALUE);
+        while (index < 29) {
+            create(Snapshots.PART_BYTES / 8);
+        }
+        return snapshots;
+    }
+
+    private long digestInStore(long at) {
+        List<byte[]> content = new ArrayList<>();
+        LogPoint point = taken.get(taken.size() - 1).snapshot();
+        store.readSnapshot(point, found -> content.addAll(found.orElseThrow()));
+        assertThat(point.index()).isEqualTo(at);
+        return Replica.load(content, point).digest();
+    }
+
+    @Test
+    void ofALargeStateGoesToTheStoreInParts() {
+        Snapshots snapshots = snapshotsOfALargeState();
+        long digest = replica.state().digest();
+
+        assertThat(writePart(snapshots)).isTrue();
+        apply(write(new NodeChange.Updated("/n28", new byte[1])));
+        for (int i = 0; i < 100; i++) {
+            assertThat(snapshots.step(true)).isFalse();
+        }
+        assertThat(parts).as("parts before the store has written the first one").isEqualTo(1);
+        snapshots.partWritten();
+
+        assertThat(taken(snapshots)).containsExactly(29L);
+        assertThat(parts).isEqualTo(3);
+        assertThat(digestInStore(29)).isEqualTo(digest);
+    }
+
+    @Test
+    void hasNoPartsOfTheOneBefore() {
+        Snapshots snapshots = snapshotsOfALargeState();
+        assertThat(taken(snapshots)).containsExactly(29L);
+        while (index < 60) {
+            overwrite(0);
+        }
+
+        assertThat(taken(snapshots)).containsExactly(29L, 60L);
+        assertThat(digestInStore(60)).isEqualTo(replica.state().digest());
+    }
+
+    @Test
+    void hasNoPartsOfAnEarlierLife() {
+        store.open(listener);
+        store.addToSnapshot(new LogPoint(1, 1, 1), 77, List.of(new byte[100]));
+        store.close();
+
+        assertThat(taken(snapshotsOfALargeState())).containsExactly(29L);
+        assertThat(digestInStore(29)).isEqualTo(replica.state().digest());
+    }
+
+    @Test
+    void isGivenUpIfTheStoreAbandonsAPart() {
+        Snapshots snapshots = snapshotsOfALargeState();
+        assertThat(writePart(snapshots)).isTrue();
+
+        snapshots.abandoned();
+
+        assertThat(snapshots.isUnderWay()).isFalse();
+        assertThat(taken(snapshots)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void beginsAgainAfterAReceivedOneHasOvertakenAPart(boolean partIsReportedFirst) {
+        Snapshots snapshots = snapshotsOfALargeState();
+        List<byte[]> content = content();
+        assertThat(writePart(snapshots)).isTrue();
+        if (partIsReportedFirst) {
+            snapshots.partWritten();
+        }
+        LogPoint received = replica.tail().base();
+        StateMachine state = replica.install(received, content);
+        store.install(1, new MemberStore.Received(received, state.digest(), state.roster(), content));
+        assertThat(replica.installed()).isTrue();
+        snapshots.restartFrom(received);
+        if (!partIsReportedFirst) {
+            snapshots.partWritten();
+        }
+        while (index < 60) {
+            overwrite(0);
+        }
+
+        assertThat(taken(snapshots)).containsExactly(60L);
+        assertThat(snapshots.logBase()).isEqualTo(50);
+        assertThat(digestInStore(60)).isEqualTo(replica.state().digest());
     }
 
     @Test

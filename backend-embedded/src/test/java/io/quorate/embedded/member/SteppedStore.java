@@ -219,11 +219,16 @@ public final class SteppedStore implements MemberStore {
     }
 
     @Override
-    public void keepSnapshot(LogPoint point, long digest, long baseIndex, List<byte[]> content) {
+    public void addToSnapshot(LogPoint point, long digest, List<byte[]> part) {
+        store.addToSnapshot(point, digest, part);
+    }
+
+    @Override
+    public void keepSnapshot(LogPoint point, long digest, long baseIndex, List<byte[]> lastPart) {
         surroundings.onEffect(14, point.hash());
         surroundings.onKeepSnapshot(point, digest);
         segmentAtSnapshot = newestSegment();
-        store.keepSnapshot(point, digest, baseIndex, content);
+        store.keepSnapshot(point, digest, baseIndex, lastPart);
     }
 
     private void meet(DiskCoincidence coincidence, boolean now) {
@@ -417,6 +422,13 @@ public final class SteppedStore implements MemberStore {
             meet(DiskCoincidence.FAILED_FSYNC_DURING_TRUNCATION, broken != null && broken.installed() == null);
             meet(DiskCoincidence.FAILED_FSYNC_DURING_INSTALLATION, broken != null && broken.installed() != null);
             member().failed(cause);
+        }
+
+        @Override
+        public void snapshotPartWritten() {
+            if (!dead) {
+                member().snapshotPartWritten();
+            }
         }
 
         @Override

@@ -18,8 +18,10 @@ import io.quorate.embedded.zab.Roster;
 import io.quorate.embedded.zab.StorageCompletion;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
@@ -73,9 +75,20 @@ final class StoreRun implements MemberStore.Listener, DurableStore.Runner {
     private int snapshots;
 
     private @Nullable LogPoint taking;
+
+    /** Whether the store has reported all parts of that snapshot so far, and waits for the next one. */
+    private boolean awaitsPart;
+
+    /** Whether an installation was asked for since that snapshot began. */
+    private boolean overtaken;
+
+    /** The chunks of that snapshot so far. */
+    private final List<byte[]> content = new ArrayList<>();
+
     private String segmentAtSnapshot = "";
     private DurableRecovery.@Nullable Found found;
     private @Nullable Throwable failure;
+    private boolean wrongContent;
     private boolean full;
     private boolean faulty;
     private boolean recovered;
@@ -134,6 +147,7 @@ final class StoreRun implements MemberStore.Listener, DurableStore.Runner {
         begin();
         for (int life = 0; life < LIVES; life++) {
             live();
+            require(!wrongContent, "a snapshot has other chunks than its parts had");
             disk = random.nextInt(3) == 0 ? disk.afterProcessDeath() : disk.afterPowerCut(random.nextLong());
             disk.limitTo(Long.MAX_VALUE / 4);
             begin();
@@ -169,11 +183,16 @@ final class StoreRun implements MemberStore.Listener, DurableStore.Runner {
     private void closeInGoodOrder() throws InterruptedException {
         makeRoom();
         work();
-        if (failure == null) {
+        if (awaitsPart && random.nextBoolean()) {
+            passPart(true);
+            work();
+        }
+        if (failure == null && !awaitsPart) {
             checkNothingRemains();
         }
         store.close();
         work();
+        require(failure != null || disk.openFiles() == 0, "closed with open files");
         require(failure != null || (closed && asked.isEmpty()), "closed without ", asked);
     }
 
@@ -195,7 +214,7 @@ final class StoreRun implements MemberStore.Listener, DurableStore.Runner {
         switch (random.nextInt(20)) {
             case 0, 1, 2, 3, 4, 5, 6 -> append();
             case 7 -> truncate();
-            case 8, 9 -> keepSnapshot();
+            case 8, 9, 16 -> writeSnapshot();
             case 10 -> install();
             case 11, 12 -> fillOrFreeDisk();
             case 13 -> {
@@ -248,15 +267,37 @@ final class StoreRun implements MemberStore.Listener, DurableStore.Runner {
         store.truncate(1, end.index());
     }
 
-    private void keepSnapshot() {
-        if (taking != null || records.isEmpty()) {
-            return;
+    /** Begins a snapshot or passes its next part. */
+    private void writeSnapshot() {
+        if (taking == null && !records.isEmpty()) {
+            taking = records.get(random.nextInt(records.size())).point();
+            segmentAtSnapshot = newestSegment();
+            content.clear();
+            overtaken = false;
+            awaitsPart = true;
         }
-        LogPoint point = records.get(random.nextInt(records.size())).point();
-        taking = point;
-        segmentAtSnapshot = newestSegment();
-        trace.add("snapshot " + point.index());
-        store.keepSnapshot(point, 77, snapshot.index(), List.of(new byte[random.nextInt(3_000)], new byte[100]));
+        if (awaitsPart) {
+            passPart(random.nextBoolean());
+        }
+    }
+
+    private void passPart(boolean isLast) {
+        LogPoint point = Objects.requireNonNull(taking);
+        List<byte[]> part = List.of(chunk(3_000), chunk(100));
+        content.addAll(part);
+        awaitsPart = false;
+        trace.add((isLast ? "snapshot " : "part of snapshot ") + point.index());
+        if (isLast) {
+            store.keepSnapshot(point, 77, snapshot.index(), part);
+        } else {
+            store.addToSnapshot(point, 77, part);
+        }
+    }
+
+    private byte[] chunk(int maxBytes) {
+        byte[] chunk = new byte[1 + random.nextInt(maxBytes)];
+        random.nextBytes(chunk);
+        return chunk;
     }
 
     private String newestSegment() {
@@ -270,6 +311,10 @@ final class StoreRun implements MemberStore.Listener, DurableStore.Runner {
         ask("install", StorageCompletion.SnapshotInstalled.class, List.of(end));
         meet(DiskCoincidence.INSTALLATION_ON_FULL_DISK, full);
         meet(DiskCoincidence.INSTALLATION_DURING_SNAPSHOT, taking != null);
+        overtaken = true;
+        if (awaitsPart) {
+            snapshotAbandoned();
+        }
         store.install(1, new MemberStore.Received(end, 78, Roster.EMPTY, List.of(new byte[random.nextInt(3_000)])));
     }
 
@@ -366,7 +411,7 @@ final class StoreRun implements MemberStore.Listener, DurableStore.Runner {
         }
         require(before.equals(foundEnd), "the records end at ", before);
         asked.clear();
-        taking = null;
+        snapshotAbandoned();
         records = new ArrayList<>(now.records());
         snapshot = foundSnapshot;
         durable = foundEnd;
@@ -422,6 +467,9 @@ final class StoreRun implements MemberStore.Listener, DurableStore.Runner {
 
     private void keptSnapshot(LogPoint kept) {
         taking = null;
+        Object[] written = content.toArray();
+        store.readSnapshot(
+                kept, read -> read.ifPresent(chunks -> wrongContent |= !Arrays.deepEquals(chunks.toArray(), written)));
         if (kept.index() > snapshot.index()) {
             records = new ArrayList<>(records.subList((int) (kept.index() - snapshot.index()), records.size()));
             snapshot = kept;
@@ -429,8 +477,19 @@ final class StoreRun implements MemberStore.Listener, DurableStore.Runner {
     }
 
     @Override
+    public void snapshotPartWritten() {
+        require(taking != null && !awaitsPart, "reported a part that it did not get");
+        awaitsPart = true;
+        if (overtaken) {
+            // A member passes no more parts after an installation.
+            snapshotAbandoned();
+        }
+    }
+
+    @Override
     public void snapshotAbandoned() {
         taking = null;
+        awaitsPart = false;
     }
 
     @Override

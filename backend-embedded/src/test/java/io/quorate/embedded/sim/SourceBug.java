@@ -45,8 +45,7 @@ enum SourceBug {
     RETRY_REPEATS_RECORDS(
             Check.CRASHES_OF_A_BUSY_STORAGE, Source.QUEUE, "waiting ? records.stream()", "false ? records.stream()"),
     /** A snapshot from before an installation is published after it. */
-    OVERTAKEN_SNAPSHOT_IS_PUBLISHED(
-            Check.CRASHES_OF_A_BUSY_STORAGE, Source.QUEUE, "if (begun != installations) {", "if (false) {"),
+    OVERTAKEN_SNAPSHOT_IS_PUBLISHED(Check.CRASHES_OF_A_BUSY_STORAGE, Source.QUEUE, "if (overtaken) {", "if (false) {"),
     /** An older snapshot remains the newest one after an installation. */
     INSTALLED_SNAPSHOT_IS_NOT_THE_NEWEST(
             Check.CRASHES, Source.SNAPSHOTS, "kept.add(snapshot);", "kept.add(0, snapshot);"),
@@ -60,14 +59,26 @@ enum SourceBug {
     SNAPSHOT_WITHOUT_ROOM_IS_NOT_ABANDONED(
             Check.CRASHES_OF_A_BUSY_STORAGE,
             Source.QUEUE,
-            "abandoned(e); return; } long begun",
-            "return; } long begun"),
+            "abandon(e); return; } own = writer;",
+            "return; } own = writer;"),
     /** An obsolete snapshot leaves its file behind. */
     OVERTAKEN_SNAPSHOT_REMAINS(
             Check.CRASHES_OF_A_BUSY_STORAGE,
             Source.QUEUE,
-            "writer.abandon(); listener().snapshotAbandoned();",
-            "listener().snapshotAbandoned();"),
+            "discardOwn(); listener().snapshotAbandoned();",
+            "own = null; listener().snapshotAbandoned();"),
+    /** A snapshot continues in the file of one that an installation has ended between two parts. */
+    PARTS_OUTLIVE_AN_INSTALLATION(
+            Check.CRASHES_OF_A_BUSY_STORAGE,
+            Source.QUEUE,
+            "overtaken = true; } else { discardOwn(); }",
+            "overtaken = true; }"),
+    /** Each part of a snapshot replaces the earlier ones. */
+    PART_BEGINS_THE_SNAPSHOT_AGAIN(
+            Check.CRASHES_OF_A_BUSY_STORAGE,
+            Source.QUEUE,
+            "writer = own == null ?",
+            "discardOwn(); writer = own == null ?"),
     /** The protocol believes that the log has records which a snapshot has replaced. */
     OUTLINE_IS_NOT_COMPACTED(Check.CRASHES_OF_A_BUSY_STORAGE, Source.QUEUE, "outline.compacted(point, base);", ""),
     /** The second newest snapshot is deleted, although it is needed if the newest one is damaged. */

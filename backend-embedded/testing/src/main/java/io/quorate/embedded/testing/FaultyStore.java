@@ -73,8 +73,15 @@ final class FaultyStore implements MemberStore {
     }
 
     @Override
-    public void keepSnapshot(LogPoint point, long digest, long baseIndex, List<byte[]> content) {
-        force(() -> store.keepSnapshot(point, digest, baseIndex, content));
+    public void addToSnapshot(LogPoint point, long digest, List<byte[]> part) {
+        if (!failed) {
+            store.addToSnapshot(point, digest, part);
+        }
+    }
+
+    @Override
+    public void keepSnapshot(LogPoint point, long digest, long baseIndex, List<byte[]> lastPart) {
+        force(() -> store.keepSnapshot(point, digest, baseIndex, lastPart));
     }
 
     @Override
