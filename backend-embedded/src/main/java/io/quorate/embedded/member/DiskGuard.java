@@ -176,10 +176,17 @@ final class DiskGuard {
         } else if (member.isServing() && health.spaceLow()) {
             reportRoom();
         }
-        if (member.isServing() && health.isBlocked()) {
-            member.leave(health.full() ? "its disk is full" : "its disk stalls");
-        } else if (member.role() == RoleName.LEADING && health.isBlocked()) {
-            // It was just elected. Its followers would wait in vain for its epoch or its history.
+        if (health.isBlocked()) {
+            stepBack(health.full() ? "its disk is full" : "its disk stalls");
+        }
+    }
+
+    private void stepBack(String reason) {
+        if (member.isServing()) {
+            member.leave(reason);
+        } else if (member.life() == Life.RUNNING && member.role() == RoleName.LEADING && member.size() > 1) {
+            // Its followers would wait in vain for the records that they lack.
+            log.warn("member {} was elected, but does not lead: {}", member.id(), reason);
             member.add(new Event.HandOver());
         }
     }

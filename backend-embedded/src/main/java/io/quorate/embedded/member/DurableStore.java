@@ -15,6 +15,7 @@ import io.quorate.embedded.zab.LogRecord;
 import io.quorate.embedded.zab.StorageCompletion;
 import io.quorate.spi.internal.EscapingLogger;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,11 +95,8 @@ final class DurableStore implements MemberStore {
     /** The member's own snapshot, from its first part until it is published or abandoned. */
     private @Nullable SnapshotWriter own;
 
-    /** Whether another thread writes a part of it. */
-    private boolean writesPart;
-
-    /** Whether a received snapshot has overtaken it during that. */
-    private boolean overtaken;
+    /** A snapshot whose parts were deleted before the member knew. Its next part must not begin a new file. */
+    private @Nullable Snapshot discarded;
 
     /** The failure that the member has not heard of yet. */
     private @Nullable Throwable untold;
@@ -171,11 +169,7 @@ final class DurableStore implements MemberStore {
     @Override
     public void install(long generation, Received snapshot) {
         Storing installation = () -> {
-            if (writesPart) {
-                overtaken = true;
-            } else {
-                discardOwn();
-            }
+            discardOwn();
             LogPoint point = snapshot.point();
             SnapshotWriter writer =
                     fill(storage().beginReceiving(new Snapshot(point, snapshot.digest())), snapshot.content());
@@ -244,21 +238,18 @@ final class DurableStore implements MemberStore {
     }
 
     /** Lets another thread write a part. {@code then} runs on the storage's thread, unless the snapshot is abandoned. */
-    private void writeBeside(Snapshot snapshot, List<byte[]> part, boolean isLast, Consumer<SnapshotWriter> then) {
-        SnapshotWriter writer;
-        try {
-            writer = own == null ? storage().beginSnapshot(snapshot) : own;
-        } catch (StorageFullException e) {
-            abandon(e);
+    private void writeBeside(Snapshot snapshot, List<byte[]> part, boolean isLast, Consumer<SnapshotWriter> then)
+            throws IOException {
+        if (snapshot.equals(discarded)) {
+            reportAbandoned();
             return;
         }
-        own = writer;
-        writesPart = true;
-        overtaken = false;
         try {
+            SnapshotWriter writer = own == null ? storage().beginSnapshot(snapshot) : own;
+            own = writer;
             runner.beside(() -> write(writer, part, isLast, then));
-        } catch (OutOfMemoryError e) {
-            // The process can start no thread now. The log keeps everything until the next snapshot.
+        } catch (StorageFullException | OutOfMemoryError e) {
+            // The error means that the process can start no thread now.
             abandon(e);
         }
     }
@@ -277,8 +268,6 @@ final class DurableStore implements MemberStore {
             }
             offer(() -> onWritten(writer, then));
         } catch (DiskFullException e) {
-            // At once, because the storage's thread may be waiting for the space.
-            writer.abandon();
             offer(() -> abandon(e));
         } catch (IOException | RuntimeException | VirtualMachineError | LinkageError e) {
             offer(() -> {
@@ -288,22 +277,32 @@ final class DurableStore implements MemberStore {
     }
 
     private void onWritten(SnapshotWriter writer, Consumer<SnapshotWriter> then) {
-        writesPart = false;
-        if (overtaken) {
-            discardOwn();
-            listener().snapshotAbandoned();
-        } else {
+        if (writer == own) {
             then.accept(writer);
+        } else {
+            reportAbandoned();
         }
     }
 
-    private void discardOwn() {
-        SnapshotWriter discarded = own;
-        own = null;
-        writesPart = false;
-        if (discarded != null) {
-            discarded.abandon();
+    /** Deletes the unpublished snapshot, if there is one. The member learns of that in answer to its present or next part. */
+    private void discardOwn() throws InterruptedIOException {
+        SnapshotWriter writer = own;
+        if (writer == null) {
+            return;
         }
+        try {
+            runner.awaitBeside();
+        } catch (InterruptedException e) {
+            throw new InterruptedIOException("interrupted while a part of a snapshot was being written");
+        }
+        writer.abandon();
+        discarded = writer.snapshot();
+        own = null;
+    }
+
+    private void reportAbandoned() {
+        discarded = null;
+        listener().snapshotAbandoned();
     }
 
     private void publish(SnapshotWriter writer, long baseIndex) {
@@ -329,13 +328,13 @@ final class DurableStore implements MemberStore {
         }
     }
 
-    private void abandon(Throwable cause) {
+    private void abandon(Throwable cause) throws IOException {
         discardOwn();
         log.warn(
                 "member {} can take no snapshot now, and keeps its log instead: {}",
                 recovery.member,
                 cause.getMessage());
-        listener().snapshotAbandoned();
+        reportAbandoned();
     }
 
     // ---- on the storage's thread
@@ -440,7 +439,7 @@ final class DurableStore implements MemberStore {
             try (open) {
                 discardOwn();
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException | InterruptedIOException e) {
             log.warn("the storage of member {} was interrupted while it waited for a snapshot", recovery.member);
         } catch (RuntimeException | Error e) {
             if (!failed) {
@@ -450,13 +449,19 @@ final class DurableStore implements MemberStore {
     }
 
     private void performTaken() throws IOException {
-        while (!closed && !taken.isEmpty()) {
-            if (taken.peek() instanceof Append) {
-                force();
-            } else {
-                taken.element().run();
-                taken.remove();
+        try {
+            while (!closed && !taken.isEmpty()) {
+                if (taken.peek() instanceof Append) {
+                    force();
+                } else {
+                    taken.element().run();
+                    taken.remove();
+                }
             }
+        } catch (DiskFullException | StorageFullException e) {
+            // The task needs the space of an unfinished snapshot, whose further parts would wait behind it.
+            discardOwn();
+            throw e;
         }
     }
 

@@ -178,15 +178,19 @@ public final class EnsembleLoop implements Runnable, Driving {
     private void help(int rounds, boolean untilPromised) {
         while (signalled && driving.tryLock()) {
             boolean finished;
+            boolean foundMore;
             try {
                 finished = drive(rounds, untilPromised) && !work.isDone();
                 boolean hadMore = hasMore;
                 runInBackground();
-                // The loop's thread may sleep until the next tick unless it learns of new background work.
-                finished &= hadMore || !hasMore;
+                foundMore = hasMore && !hadMore;
                 helped = true;
             } finally {
                 driving.unlock();
+            }
+            if (foundMore) {
+                // The loop's thread would leave the new background work until the next tick.
+                LockSupport.unpark(thread);
             }
             if (!finished) {
                 signal();

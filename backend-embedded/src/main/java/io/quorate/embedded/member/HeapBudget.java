@@ -3,8 +3,9 @@ package io.quorate.embedded.member;
 /**
  * Divides the heap of a member among the things that clients can make grow.
  *
- * <p>The state costs several times its own size. At worst a leader keeps, beside the state, a snapshot for each of two followers and the proposals
- * that wait for them: five eighths of the heap if the state takes one. A member without a disk keeps its snapshots and its log instead.
+ * <p>The state costs several times its own size. At worst a leader keeps, beside the state, the nodes that changed while its disk wrote a part of a
+ * snapshot, a snapshot for each of two followers, and the proposals that wait for them: six eighths of the heap if the state takes one.
+ * A member without a disk keeps its snapshots and its log instead.
  * A follower that receives a snapshot keeps the former state, the content and the new state.
  * The rest is for requests, connections and the application.
  */

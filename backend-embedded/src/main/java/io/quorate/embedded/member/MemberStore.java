@@ -79,7 +79,8 @@ public interface MemberStore {
 
     /**
      * Writes a part of a snapshot of the member's own state; ends with {@link Listener#snapshotPartWritten} or {@link
-     * Listener#snapshotAbandoned}. Wait for that before you pass the next part. {@link #install} discards the parts.
+     * Listener#snapshotAbandoned}. Wait for that before you pass the next part. Pass no more parts of a snapshot that was abandoned, or that
+     * began before an {@link #install}.
      */
     void addToSnapshot(LogPoint point, long digest, List<byte[]> part);
 

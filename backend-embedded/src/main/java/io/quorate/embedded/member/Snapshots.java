@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when a member takes a snapshot of its own state, and writes it in small pieces while the state changes. The pieces go to the store
- * in parts, so that a member with a disk never has a whole snapshot in its heap. Confined to the member's thread.
+ * in parts, so a member with a disk holds one part, and the nodes that change while the store writes it. Confined to the member's thread.
  */
 final class Snapshots {
 
     private static final int CHUNK_BYTES = 256 * 1024;
 
-    /** The size from which the chunks go to the store as a part. */
+    /** The chunks go to the store as one part once they reach this size. */
     static final int PART_BYTES = 8 * CHUNK_BYTES;
 
     /** How much of a snapshot is written at a time. It takes a few microseconds, which may delay a write of a client. */
@@ -77,7 +77,7 @@ final class Snapshots {
         drop();
     }
 
-    /** Writes the next piece, or begins a snapshot if one is due; returns whether it could write more at once. */
+    /** Writes the next piece, or begins a snapshot if one is due; returns whether another step can follow immediately. */
     boolean step(boolean mayBegin) {
         if (replica.isInstalling()) {
             // The log begins behind the received state already, and knows nothing of where this one stands.

@@ -21,13 +21,10 @@ import org.slf4j.helpers.NOPLoggerFactory;
 /** Steps three members by hand. Of members with equal logs, the one with the largest id wins an election. */
 final class DiskGuardTest {
 
-    private static final StoreHealth FULL =
-            new StoreHealth(StoreHealth.GOOD.space(), true, false, false, Optional.empty());
-
     private final InMemoryNetwork network = new InMemoryNetwork();
     private final Map<Integer, MemberSlot> slots = new HashMap<>();
     private final List<Member> members = new ArrayList<>();
-    private boolean full;
+    private boolean blocked;
 
     private Member start(int id, UnaryOperator<MemberStore> storage) {
         MemberSettings settings = new MemberSettings(
@@ -47,15 +44,16 @@ final class DiskGuardTest {
         return member;
     }
 
-    /** Returns a store that finds no room for an operation, and lets all later ones wait. */
-    private MemberStore fillingUpAt(String operation, MemberStore store) {
+    /** Returns a store that does not finish its first append, so that all later operations wait. */
+    private MemberStore blocking(MemberStore store, boolean stalls) {
+        StoreHealth health = new StoreHealth(StoreHealth.GOOD.space(), !stalls, stalls, stalls, Optional.empty());
         return (MemberStore) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {MemberStore.class}, (proxy, method, arguments) -> {
-                    full |= method.getName().equals(operation);
-                    if (!full) {
+                    blocked |= method.getName().equals("append");
+                    if (!blocked) {
                         return method.invoke(store, arguments);
                     }
-                    return method.getName().equals("health") ? FULL : null;
+                    return method.getName().equals("health") ? health : null;
                 });
     }
 
@@ -90,16 +88,16 @@ final class DiskGuardTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"persistPromise", "append"})
-    void othersTakeOverSoonIfTheDiskOfANewLeaderFills(String operation) {
+    @ValueSource(booleans = {false, true})
+    void othersTakeOverSoonIfANewLeadersDiskFillsOrStalls(boolean stalls) {
         runWithoutTheFirst();
         Member first = start(1, store -> store);
         Member second = start(2, store -> store);
-        start(3, store -> fillingUpAt(operation, store));
+        start(3, store -> blocking(store, stalls));
 
         int ticks = ticksUntil(() -> first.takesWrites() || second.takesWrites());
 
-        assertThat(full).isTrue();
+        assertThat(blocked).isTrue();
         assertThat(ticks).isLessThan(first.settings.zab().electionTicks());
     }
 }

@@ -27,6 +27,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests single operations of a store, and that it releases its files after any failure. */
@@ -273,23 +274,53 @@ final class DurableStoreTest {
         assertThat(disk.list()).noneMatch(name -> name.startsWith("snap-"));
     }
 
-    /** The appends need the space, and the storage's thread does nothing else until they have it. */
-    @Test
-    void partWithoutRoomFreesTheSpaceOfTheEarlierParts() throws InterruptedException {
+    /** The store does nothing else until the operation has found room, so it could never finish or abandon the snapshot. */
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void operationWithoutRoomGetsThatOfAnUnfinishedSnapshot(boolean installs, boolean duringAPart)
+            throws InterruptedException {
         SimulatedDisk disk = new SimulatedDisk();
         StoreLife life = withTenRecords(disk);
         LogPoint point = life.records.get(9).point();
         life.store.addToSnapshot(point, 77, List.of(new byte[1 << 20]));
         life.work();
         disk.limitTo(disk.used());
-        life.store.addToSnapshot(point, 77, List.of(new byte[1 << 20]));
-        life.store.append(1, life.records(10, 10_000));
+        if (duringAPart) {
+            life.store.addToSnapshot(point, 77, List.of(new byte[1]));
+        }
 
+        if (installs) {
+            LogPoint received = new LogPoint(1, 40, 123);
+            life.store.install(1, new MemberStore.Received(received, 78, Roster.EMPTY, List.of(new byte[100_000])));
+        } else {
+            life.store.append(1, life.records(10, 10_000));
+        }
         life.work();
+        life.store.perform();
 
         assertThat(life.store.waitsForRoom()).isFalse();
-        assertThat(life.abandoned).isEqualTo(1);
         assertThat(life.failure).isNull();
+        assertThat(disk.list()).noneMatch(name -> name.endsWith(".tmp"));
+    }
+
+    @Test
+    void discardedSnapshotIsAbandonedOnceAndCanBeginAgain() throws InterruptedException {
+        SimulatedDisk disk = new SimulatedDisk();
+        StoreLife life = withTenRecords(disk);
+        LogPoint point = life.records.get(9).point();
+        life.store.addToSnapshot(point, 77, List.of(new byte[1 << 20]));
+        life.work();
+        disk.limitTo(disk.used());
+        life.store.append(1, life.records(10, 10_000));
+        life.work();
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertThat(disk.list()).noneMatch(name -> name.startsWith("snap-"));
+            life.store.keepSnapshot(point, 77, 0, List.of(new byte[100]));
+            life.work();
+            assertThat(life.abandoned).isEqualTo(1);
+        }
+        assertThat(disk.list()).contains("snap-000000000000000a");
     }
 
     @Test

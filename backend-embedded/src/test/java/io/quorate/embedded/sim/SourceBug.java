@@ -45,7 +45,8 @@ enum SourceBug {
     RETRY_REPEATS_RECORDS(
             Check.CRASHES_OF_A_BUSY_STORAGE, Source.QUEUE, "waiting ? records.stream()", "false ? records.stream()"),
     /** A snapshot from before an installation is published after it. */
-    OVERTAKEN_SNAPSHOT_IS_PUBLISHED(Check.CRASHES_OF_A_BUSY_STORAGE, Source.QUEUE, "if (overtaken) {", "if (false) {"),
+    OVERTAKEN_SNAPSHOT_IS_PUBLISHED(
+            Check.CRASHES_OF_A_BUSY_STORAGE, Source.QUEUE, "if (writer == own) {", "if (true) {"),
     /** An older snapshot remains the newest one after an installation. */
     INSTALLED_SNAPSHOT_IS_NOT_THE_NEWEST(
             Check.CRASHES, Source.SNAPSHOTS, "kept.add(snapshot);", "kept.add(0, snapshot);"),
@@ -56,29 +57,16 @@ enum SourceBug {
             "taken.element().run(); taken.remove();",
             "taken.remove().run();"),
     /** The member waits for ever for a snapshot without space, and takes no other one. */
-    SNAPSHOT_WITHOUT_ROOM_IS_NOT_ABANDONED(
-            Check.CRASHES_OF_A_BUSY_STORAGE,
-            Source.QUEUE,
-            "abandon(e); return; } own = writer;",
-            "return; } own = writer;"),
+    SNAPSHOT_WITHOUT_ROOM_IS_NOT_ABANDONED(Check.CRASHES_OF_A_BUSY_STORAGE, Source.QUEUE, "abandon(e); } }", "} }"),
     /** An obsolete snapshot leaves its file behind. */
     OVERTAKEN_SNAPSHOT_REMAINS(
-            Check.CRASHES_OF_A_BUSY_STORAGE,
-            Source.QUEUE,
-            "discardOwn(); listener().snapshotAbandoned();",
-            "own = null; listener().snapshotAbandoned();"),
+            Check.CRASHES_OF_A_BUSY_STORAGE, Source.QUEUE, "writer.abandon(); discarded =", "discarded ="),
     /** A snapshot continues in the file of one that an installation has ended between two parts. */
     PARTS_OUTLIVE_AN_INSTALLATION(
-            Check.CRASHES_OF_A_BUSY_STORAGE,
-            Source.QUEUE,
-            "overtaken = true; } else { discardOwn(); }",
-            "overtaken = true; }"),
-    /** Each part of a snapshot replaces the earlier ones. */
-    PART_BEGINS_THE_SNAPSHOT_AGAIN(
-            Check.CRASHES_OF_A_BUSY_STORAGE,
-            Source.QUEUE,
-            "writer = own == null ?",
-            "discardOwn(); writer = own == null ?"),
+            Check.CRASHES_OF_A_BUSY_STORAGE, Source.QUEUE, "discardOwn(); LogPoint point", "LogPoint point"),
+    /** A later part of a deleted snapshot begins a new file. */
+    SNAPSHOT_LACKS_ITS_FIRST_PARTS(
+            Check.CRASHES_OF_A_BUSY_STORAGE, Source.QUEUE, "if (snapshot.equals(discarded)) {", "if (false) {"),
     /** The protocol believes that the log has records which a snapshot has replaced. */
     OUTLINE_IS_NOT_COMPACTED(Check.CRASHES_OF_A_BUSY_STORAGE, Source.QUEUE, "outline.compacted(point, base);", ""),
     /** The second newest snapshot is deleted, although it is needed if the newest one is damaged. */
