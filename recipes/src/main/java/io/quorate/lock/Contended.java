@@ -32,7 +32,7 @@ public interface Contended {
      * or with that of the client whose request it replaced.
      *
      * @param reason for the people who operate the holder; at most {@value #MAX_REASON} characters
-     * @return how many holders were asked; zero if there is none
+     * @return how many holders were asked; zero if there is none. On ZooKeeper, the request may miss a holder that got its turn a moment ago
      * @throws IllegalArgumentException if the reason is too long
      * @throws InterruptedException if the thread is interrupted while it waits for the answer; the holders may have been asked
      * @throws io.quorate.OutcomeUnknownException if the backend did not answer within the operation time-out of the

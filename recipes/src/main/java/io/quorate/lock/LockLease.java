@@ -26,7 +26,7 @@ public interface LockLease extends Lease, AutoCloseable {
     /**
      * Registers a callback for requests to let go; see {@link Contended#requestRevocation}. The callback executor runs it, one call at a
      * time, at once if there is a request, and not after the lease has ended. If several requests arrive in quick succession, the callback
-     * receives the last one. The callback decides whether to release.
+     * receives the last one, and perhaps earlier ones before it. The callback decides whether to release.
      *
      * <p>A registration sets one watch in the backend, which ends with the lease.
      *

@@ -116,6 +116,8 @@ public abstract class RevocationContract extends RecipeContract {
         LockLease lease = await(a.lock(NAME).acquireAsync());
         await(open("b").lock(NAME).requestRevocationAsync("first"));
         await(open("c").lock(NAME).requestRevocationAsync("second"));
+        // A server that lags would show the first request before the second.
+        catchUp(a);
 
         List<String> told = new CopyOnWriteArrayList<>();
         lease.onRevokeRequested(request -> told.add(request.reason()));
