@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.embedded.transport.Driving;
 import io.quorate.embedded.transport.InMemoryNetwork;
-import io.quorate.embedded.tree.TreeLimits;
-import io.quorate.embedded.zab.ZabConfig;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,7 +14,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.helpers.NOPLoggerFactory;
 
 /** Steps three members by hand. Of members with equal logs, the one with the largest id wins an election. */
 final class DiskGuardTest {
@@ -27,16 +24,7 @@ final class DiskGuardTest {
     private boolean blocked;
 
     private Member start(int id, UnaryOperator<MemberStore> storage) {
-        MemberSettings settings = new MemberSettings(
-                ZabConfig.of(id, id, List.of(1, 2, 3), ZabConfig.OLDEST_FORMAT),
-                TreeLimits.DEFAULT,
-                100,
-                1 << 20,
-                new HeapBudget(1L << 30),
-                1_000_000,
-                () -> 0,
-                () -> 0,
-                new NOPLoggerFactory());
+        MemberSettings settings = TestSettings.of(id, List.of(1, 2, 3));
         MemberSlot slot = slots.computeIfAbsent(id, absent -> new MemberSlot(id, null, 1, Driving.NONE));
         slot.start(settings, network, storage, () -> {});
         Member member = slot.member().orElseThrow();

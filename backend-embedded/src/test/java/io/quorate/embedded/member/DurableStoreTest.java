@@ -274,17 +274,22 @@ final class DurableStoreTest {
         assertThat(disk.list()).noneMatch(name -> name.startsWith("snap-"));
     }
 
+    private static StoreLife filledByAnUnfinishedSnapshot(SimulatedDisk disk) throws InterruptedException {
+        StoreLife life = withTenRecords(disk);
+        life.store.addToSnapshot(life.records.get(9).point(), 77, List.of(new byte[1 << 20]));
+        life.work();
+        disk.limitTo(disk.used());
+        return life;
+    }
+
     /** The store does nothing else until the operation has found room, so it could never finish or abandon the snapshot. */
     @ParameterizedTest
     @CsvSource({"false, false", "false, true", "true, false", "true, true"})
     void operationWithoutRoomGetsThatOfAnUnfinishedSnapshot(boolean installs, boolean duringAPart)
             throws InterruptedException {
         SimulatedDisk disk = new SimulatedDisk();
-        StoreLife life = withTenRecords(disk);
+        StoreLife life = filledByAnUnfinishedSnapshot(disk);
         LogPoint point = life.records.get(9).point();
-        life.store.addToSnapshot(point, 77, List.of(new byte[1 << 20]));
-        life.work();
-        disk.limitTo(disk.used());
         if (duringAPart) {
             life.store.addToSnapshot(point, 77, List.of(new byte[1]));
         }
@@ -306,11 +311,8 @@ final class DurableStoreTest {
     @Test
     void discardedSnapshotIsAbandonedOnceAndCanBeginAgain() throws InterruptedException {
         SimulatedDisk disk = new SimulatedDisk();
-        StoreLife life = withTenRecords(disk);
+        StoreLife life = filledByAnUnfinishedSnapshot(disk);
         LogPoint point = life.records.get(9).point();
-        life.store.addToSnapshot(point, 77, List.of(new byte[1 << 20]));
-        life.work();
-        disk.limitTo(disk.used());
         life.store.append(1, life.records(10, 10_000));
         life.work();
 

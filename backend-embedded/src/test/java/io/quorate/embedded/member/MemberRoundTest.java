@@ -5,13 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.embedded.transport.Driving;
 import io.quorate.embedded.transport.PeerMessage;
 import io.quorate.embedded.transport.Transport;
-import io.quorate.embedded.tree.TreeLimits;
-import io.quorate.embedded.zab.ZabConfig;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /** A member sends its messages at the end of a round, after others have got their results. */
 class MemberRoundTest {
@@ -55,16 +52,7 @@ class MemberRoundTest {
 
     @Test
     void sentMessagesLeaveAlthoughTheRoundFails() {
-        MemberSettings settings = new MemberSettings(
-                ZabConfig.of(1, 1, List.of(1, 2), ZabConfig.OLDEST_FORMAT),
-                TreeLimits.DEFAULT,
-                100,
-                1 << 20,
-                new HeapBudget(1L << 30),
-                1_000_000,
-                () -> 0,
-                () -> 0,
-                LoggerFactory.getILoggerFactory());
+        MemberSettings settings = TestSettings.of(1, List.of(1, 2));
         MemberSlot slot = new MemberSlot(1, null, 1, Driving.NONE);
         slot.start(settings, id -> new Failing(), store -> store, () -> {});
         Member member = slot.member().orElseThrow();

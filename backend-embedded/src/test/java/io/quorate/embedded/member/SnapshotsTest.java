@@ -7,20 +7,17 @@ import io.quorate.embedded.tree.NodeKind;
 import io.quorate.embedded.tree.Result;
 import io.quorate.embedded.tree.SnapshotWriter;
 import io.quorate.embedded.tree.StateMachine;
-import io.quorate.embedded.tree.TreeLimits;
 import io.quorate.embedded.tree.Txn;
 import io.quorate.embedded.tree.TxnCodec;
 import io.quorate.embedded.zab.Event;
 import io.quorate.embedded.zab.LogPoint;
 import io.quorate.embedded.zab.LogRecord;
 import io.quorate.embedded.zab.RecordType;
-import io.quorate.embedded.zab.ZabConfig;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 
 /** When a member takes a snapshot, and what it keeps of its log then. */
 class SnapshotsTest {
@@ -72,19 +69,7 @@ class SnapshotsTest {
     private Snapshots snapshots(int afterRecords, long afterBytes, long heapBytes) {
         store.open(listener);
         apply(new Txn.OpenSession(new byte[Txn.OpenSession.PASSWORD_BYTES], 1_000, "test", 1));
-        return new Snapshots(
-                replica,
-                store,
-                new MemberSettings(
-                        ZabConfig.of(1, 1, List.of(1), ZabConfig.OLDEST_FORMAT),
-                        TreeLimits.DEFAULT,
-                        afterRecords,
-                        afterBytes,
-                        new HeapBudget(heapBytes),
-                        1_000_000,
-                        () -> 0,
-                        () -> 0,
-                        LoggerFactory.getILoggerFactory()));
+        return new Snapshots(replica, store, TestSettings.of(1, List.of(1), afterRecords, afterBytes, heapBytes));
     }
 
     private void apply(Txn txn) {

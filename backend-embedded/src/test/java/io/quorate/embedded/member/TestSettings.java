@@ -1,0 +1,29 @@
+package io.quorate.embedded.member;
+
+import io.quorate.embedded.tree.TreeLimits;
+import io.quorate.embedded.zab.ZabConfig;
+import java.util.List;
+import org.slf4j.LoggerFactory;
+
+/** Creates the settings of members that a test steps by hand. Their clocks stand still. */
+final class TestSettings {
+
+    private TestSettings() {}
+
+    static MemberSettings of(int id, List<Integer> members) {
+        return of(id, members, 100, 1 << 20, 1L << 30);
+    }
+
+    static MemberSettings of(int id, List<Integer> members, int snapshotRecords, long snapshotBytes, long heapBytes) {
+        return new MemberSettings(
+                ZabConfig.of(id, id, members, ZabConfig.OLDEST_FORMAT),
+                TreeLimits.DEFAULT,
+                snapshotRecords,
+                snapshotBytes,
+                new HeapBudget(heapBytes),
+                1_000_000,
+                () -> 0,
+                () -> 0,
+                LoggerFactory.getILoggerFactory());
+    }
+}
