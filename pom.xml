@@ -98,7 +98,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <spring-boot.version>4.2.0</spring-boot.version>
     <spring.version>7.1.0</spring.version>
-    <zookeeper.version>3.9.5</zookeeper.version>
+    <zookeeper.version>3.9.7</zookeeper.version>
   </properties>
 
   <dependencyManagement>

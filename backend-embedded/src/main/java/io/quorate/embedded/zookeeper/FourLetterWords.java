@@ -12,7 +12,7 @@ import java.util.Optional;
 final class FourLetterWords {
 
     /** Clients read the numbers and match the whole line. */
-    private static final String VERSION = "3.9.5-quorate, built on 01/01/2026 00:00 GMT";
+    private static final String VERSION = "3.9.7-quorate, built on 01/01/2026 00:00 GMT";
 
     private static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests\n";
 
