@@ -7,7 +7,10 @@ import io.quorate.Quorate;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Method;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -29,12 +32,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** Loads this library and its tests again, with some classes compiled from changed sources. Everything else is shared. */
-public final class MutatedClasses extends ReloadedClasses {
+public final class MutatedClasses extends ClassLoader {
 
     /** The changed classes, by their names. */
     private final Map<String, ByteArrayOutputStream> compiled;
 
     private MutatedClasses(Map<String, ByteArrayOutputStream> compiled) {
+        super(MutatedClasses.class.getClassLoader());
         this.compiled = compiled;
     }
 
@@ -93,10 +97,46 @@ public final class MutatedClasses extends ReloadedClasses {
         }
     }
 
-    @Override
-    byte[] bytes(String name) throws ClassNotFoundException {
+    /** Calls a static method of the class that has this name here, and returns its result. */
+    public @Nullable Object call(Class<?> type, String method, Object... arguments) throws Exception {
+        for (Method each : loadClass(type.getName()).getDeclaredMethods()) {
+            if (each.getName().equals(method) && each.getParameterCount() == arguments.length) {
+                each.setAccessible(true);
+                return each.invoke(null, arguments);
+            }
+        }
+        throw new NoSuchMethodException(type + "." + method);
+    }
+
+    /** Returns the code of a class that is loaded again. */
+    private byte[] bytes(String name) throws ClassNotFoundException {
         ByteArrayOutputStream mutated = compiled.get(name);
-        return mutated != null ? mutated.toByteArray() : super.bytes(name);
+        if (mutated != null) {
+            return mutated.toByteArray();
+        }
+        try (InputStream in = getParent().getResourceAsStream(name.replace('.', '/') + ".class")) {
+            if (in == null) {
+                throw new ClassNotFoundException(name);
+            }
+            return in.readAllBytes();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+        if (!name.startsWith("io.quorate.")) {
+            return super.loadClass(name, resolve);
+        }
+        synchronized (getClassLoadingLock(name)) {
+            Class<?> known = findLoadedClass(name);
+            if (known != null) {
+                return known;
+            }
+            byte[] bytes = bytes(name);
+            return defineClass(name, bytes, 0, bytes.length);
+        }
     }
 
     /** Returns where the classes are that a recipe is compiled against. */
