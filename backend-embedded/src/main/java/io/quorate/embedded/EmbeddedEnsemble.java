@@ -212,6 +212,11 @@ public final class EmbeddedEnsemble implements AutoCloseable {
      * @throws UncheckedIOException if a port number is in use
      */
     public ZooKeeperPort openZooKeeperPort(int... ports) {
+        return openZooKeeperPort(ZooKeeperPortOptions.defaults(), ports);
+    }
+
+    /** Does the same as {@link #openZooKeeperPort(int...)}, with options. */
+    public ZooKeeperPort openZooKeeperPort(ZooKeeperPortOptions options, int... ports) {
         host.checkOpen();
         List<Integer> wanted = ports.length == 0
                 ? Collections.nCopies(config.members(), 0)
@@ -222,7 +227,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
         }
         try {
             // Passwords must be secret here: other processes can connect.
-            PortServer server = PortServer.open(host, wanted, new SecureRandom());
+            PortServer server = PortServer.open(host, options.settings(), wanted, new SecureRandom());
             ZooKeeperPort opened = new ZooKeeperPort(server, closed -> port.compareAndSet(closed, null));
             if (!port.compareAndSet(null, opened)) {
                 server.close();

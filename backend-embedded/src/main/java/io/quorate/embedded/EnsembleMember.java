@@ -12,6 +12,7 @@ import io.quorate.embedded.transport.TcpNetwork;
 import io.quorate.embedded.transport.TcpSettings;
 import io.quorate.embedded.zab.MemberChange;
 import io.quorate.embedded.zookeeper.PortServer;
+import io.quorate.embedded.zookeeper.PortSettings;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.internal.EscapingLogger;
@@ -232,11 +233,16 @@ public final class EnsembleMember implements AutoCloseable {
     /** Listens for ZooKeeper clients: on the loopback interface if it has a port number there, or else with TLS on the wanted address. */
     private void openZooKeeperPort(String wanted) {
         OptionalInt loopback = config.zooKeeperPort();
+        PortSettings settings = config.zooKeeperOptions().settings();
         try {
             PortServer opened = loopback.isPresent()
-                    ? PortServer.open(host, List.of(loopback.getAsInt()), random)
+                    ? PortServer.open(host, settings, List.of(loopback.getAsInt()), random)
                     : PortServer.openSecured(
-                            host, PeerAddress.parse(wanted).toBind(), trust.security::engineForClient, random);
+                            host,
+                            settings,
+                            PeerAddress.parse(wanted).toBind(),
+                            trust.security::engineForClient,
+                            random);
             zooKeeperPort = opened;
             log.info(
                     "member {} listens for ZooKeeper clients on {}",

@@ -38,6 +38,7 @@ public final class MemberOptions {
     private final boolean allowInsecureNetwork;
     private final OptionalInt zooKeeperPort;
     private final Optional<String> zooKeeperTlsAddress;
+    private final ZooKeeperPortOptions zooKeeperOptions;
 
     private final EnsembleOptions common;
 
@@ -52,6 +53,7 @@ public final class MemberOptions {
         this.allowInsecureNetwork = from.allowInsecureNetwork;
         this.zooKeeperPort = from.zooKeeperPort;
         this.zooKeeperTlsAddress = from.zooKeeperTlsAddress;
+        this.zooKeeperOptions = Objects.requireNonNull(from.zooKeeperOptions, "zooKeeperOptions");
         // The id of an observer may be greater than the number of members.
         boolean apart = id > members.size() && members.containsKey(id);
         int dense = apart ? members.size() - 1 : members.size();
@@ -100,6 +102,7 @@ public final class MemberOptions {
         builder.allowInsecureNetwork = allowInsecureNetwork;
         builder.zooKeeperPort = zooKeeperPort;
         builder.zooKeeperTlsAddress = zooKeeperTlsAddress;
+        builder.zooKeeperOptions = zooKeeperOptions;
         return builder;
     }
 
@@ -151,6 +154,11 @@ public final class MemberOptions {
     /** Returns the value of {@link Builder#zooKeeperTlsAddress}. */
     public Optional<String> zooKeeperTlsAddress() {
         return zooKeeperTlsAddress;
+    }
+
+    /** Returns the value of {@link Builder#zooKeeperOptions}. */
+    public ZooKeeperPortOptions zooKeeperOptions() {
+        return zooKeeperOptions;
     }
 
     /** Returns the value of {@link Builder#electionTimeout}. */
@@ -229,7 +237,8 @@ public final class MemberOptions {
         return "MemberOptions[cluster=" + cluster + ", id=" + id + ", members=" + members + ", bind=" + bind
                 + ", directory=" + directory + ", bootstrap=" + bootstrap + ", security=" + security
                 + ", allowInsecureNetwork=" + allowInsecureNetwork + ", zooKeeperPort=" + zooKeeperPort
-                + ", zooKeeperTlsAddress=" + zooKeeperTlsAddress + ", electionTimeout=" + electionTimeout()
+                + ", zooKeeperTlsAddress=" + zooKeeperTlsAddress + ", zooKeeperOptions=" + zooKeeperOptions
+                + ", electionTimeout=" + electionTimeout()
                 + ", connectionTimeout=" + connectionTimeout() + ", startTimeout=" + startTimeout()
                 + ", snapshotRecords=" + snapshotRecords() + ", snapshotBytes=" + snapshotBytes() + "]";
     }
@@ -247,6 +256,7 @@ public final class MemberOptions {
         private boolean allowInsecureNetwork = false;
         private OptionalInt zooKeeperPort = OptionalInt.empty();
         private Optional<String> zooKeeperTlsAddress = Optional.empty();
+        private ZooKeeperPortOptions zooKeeperOptions = ZooKeeperPortOptions.defaults();
         private final EnsembleOptions.Builder common;
 
         private Builder(
@@ -339,6 +349,12 @@ public final class MemberOptions {
          */
         public Builder zooKeeperTlsAddress(String value) {
             this.zooKeeperTlsAddress = Optional.of(value);
+            return this;
+        }
+
+        /** Sets the options of the port that {@link #zooKeeperPort} or {@link #zooKeeperTlsAddress} opens. */
+        public Builder zooKeeperOptions(ZooKeeperPortOptions value) {
+            this.zooKeeperOptions = value;
             return this;
         }
 

@@ -50,6 +50,7 @@ final class MemberProperties {
             "allow.insecure.network",
             "zookeeper.port",
             "zookeeper.tls.address",
+            "zookeeper.max.request.bytes",
             "election.timeout",
             "connection.timeout",
             "start.timeout",
@@ -136,8 +137,30 @@ final class MemberProperties {
         }
         address("bind").ifPresent(options::bind);
         address("zookeeper.tls.address").ifPresent(options::zooKeeperTlsAddress);
+        options.zooKeeperOptions(zooKeeperOptions());
         refuse(key -> true);
         return build(options);
+    }
+
+    private ZooKeeperPortOptions zooKeeperOptions() {
+        ZooKeeperPortOptions.Builder options = ZooKeeperPortOptions.builder();
+        readPortOption("zookeeper.max.request.bytes", value -> options.maxRequestBytes(Integer.parseInt(value)));
+        return options.build();
+    }
+
+    /** Reads an option of the ZooKeeper port and sets it, unless the file leaves it at its default. */
+    private void readPortOption(String key, Function<String, ZooKeeperPortOptions.Builder> option) {
+        String value = values.remove(key);
+        if (value == null) {
+            return;
+        }
+        try {
+            ZooKeeperPortOptions unused = option.apply(value).build();
+        } catch (NumberFormatException e) {
+            throw refused(key + " must be a whole number, not \"" + value + "\"", e);
+        } catch (IllegalArgumentException e) {
+            throw refused(key + " is not valid: " + e.getMessage(), e);
+        }
     }
 
     /** Fails if the file has other keys of a kind than those that were read. */

@@ -73,6 +73,16 @@ class MemberOptionsTest {
     }
 
     @Test
+    void fileSetsTheOptionsOfTheZooKeeperPort() throws IOException {
+        ZooKeeperPortOptions options = load(COMPLETE + "zookeeper.max.request.bytes = 4096\n").toBuilder()
+                .build()
+                .zooKeeperOptions();
+        assertThat(options.maxRequestBytes()).isEqualTo(4096);
+        assertRefused(COMPLETE + "zookeeper.max.request.bytes = 1\n", "zookeeper.max.request.bytes", "128 to");
+        assertRefused(COMPLETE + "zookeeper.max.request.bytes = 1M\n", "zookeeper.max.request.bytes", "1M");
+    }
+
+    @Test
     void certificatesTakeThePlaceOfTheKey() throws IOException {
         MemberOptions config = load(COMPLETE.replace("key.file = secret", "tls.certificate = c.pem")
                 + "tls.key = k.pem\ntls.trusted = t.pem\ntls.member.1 = a\ntls.member.2 = b\ntls.member.3 = c\n");

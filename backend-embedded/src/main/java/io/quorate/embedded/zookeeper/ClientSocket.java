@@ -40,7 +40,7 @@ final class ClientSocket {
     private final @Nullable TlsChannel tls;
 
     // Confined to the port's thread.
-    private final FrameReader frames = new FrameReader();
+    private final FrameReader frames;
 
     // Confined to the loop.
     private final RecordOutput output = new RecordOutput();
@@ -57,9 +57,15 @@ final class ClientSocket {
      * @param key the registration of the channel, which is read from now on
      * @param engine encrypts the connection; {@code null} for a plain one
      */
-    ClientSocket(ServedEnsemble ensemble, SocketChannel channel, SelectionKey key, @Nullable SSLEngine engine)
+    ClientSocket(
+            ServedEnsemble ensemble,
+            PortSettings settings,
+            SocketChannel channel,
+            SelectionKey key,
+            @Nullable SSLEngine engine)
             throws IOException {
         this.ensemble = ensemble;
+        this.frames = new FrameReader(settings.maxRequestBytes());
         this.channel = channel;
         this.key = key;
         InetSocketAddress remote = (InetSocketAddress) channel.getRemoteAddress();

@@ -14,15 +14,17 @@ import java.util.List;
  */
 final class FrameReader {
 
-    /** The most bytes of a frame, as in ZooKeeper by default. */
-    static final int MAX_BYTES = 1_048_575;
-
     private static final byte[] NOTHING = new byte[0];
 
+    private final int maxBytes;
     private byte[] partial = NOTHING;
     private int size;
     private boolean begun;
     private boolean wordRead;
+
+    FrameReader(int maxBytes) {
+        this.maxBytes = maxBytes;
+    }
 
     /**
      * Returns the frames that are complete now, and keeps the rest.
@@ -42,9 +44,9 @@ final class FrameReader {
                 partial = NOTHING;
                 break;
             }
-            if (length < 0 || length > MAX_BYTES) {
+            if (length < 0 || length > maxBytes) {
                 throw new MalformedDataException(
-                        "a frame has at most " + MAX_BYTES + " bytes, but this one claims to have " + length);
+                        "a frame has at most " + maxBytes + " bytes, but this one claims to have " + length);
             }
             begun = true;
             if (!fill(input, Integer.BYTES + length)) {

@@ -26,6 +26,7 @@ final class MemberClients implements Serving.Observer {
     private record Waiting(long index, Client client, Runnable task) {}
 
     private final ServedEnsemble ensemble;
+    private final PortSettings settings;
     private final int id;
     private final ClientFaults faults;
     private final Watches watches = new Watches();
@@ -42,8 +43,10 @@ final class MemberClients implements Serving.Observer {
     private long received;
     private long sent;
 
-    MemberClients(ServedEnsemble ensemble, int id, ClientFaults faults, Newcomers.Limits limits) {
+    MemberClients(
+            ServedEnsemble ensemble, PortSettings settings, int id, ClientFaults faults, Newcomers.Limits limits) {
         this.ensemble = ensemble;
+        this.settings = settings;
         this.id = id;
         this.faults = faults;
         this.newcomers = new Newcomers<>(limits);
@@ -51,6 +54,10 @@ final class MemberClients implements Serving.Observer {
 
     ServedEnsemble ensemble() {
         return ensemble;
+    }
+
+    PortSettings settings() {
+        return settings;
     }
 
     int id() {

@@ -51,6 +51,7 @@ public final class PortServer implements AutoCloseable {
     private record Connected(MemberClients member, ClientSocket socket, Client client) {}
 
     private final ServedEnsemble ensemble;
+    private final PortSettings settings;
     private final RandomGenerator random;
     private final @Nullable Supplier<SSLEngine> tls;
     private final Selector selector;
@@ -61,9 +62,11 @@ public final class PortServer implements AutoCloseable {
     private final Thread thread;
     private volatile boolean closed;
 
-    private PortServer(ServedEnsemble ensemble, RandomGenerator random, @Nullable Supplier<SSLEngine> tls)
+    private PortServer(
+            ServedEnsemble ensemble, PortSettings settings, RandomGenerator random, @Nullable Supplier<SSLEngine> tls)
             throws IOException {
         this.ensemble = ensemble;
+        this.settings = settings;
         this.random = random;
         this.tls = tls;
         this.selector = Selector.open();
@@ -78,13 +81,14 @@ public final class PortServer implements AutoCloseable {
      * @param random draws the passwords of sessions
      * @throws IOException if no port can be bound
      */
-    public static PortServer open(ServedEnsemble ensemble, List<Integer> ports, RandomGenerator random)
+    public static PortServer open(
+            ServedEnsemble ensemble, PortSettings settings, List<Integer> ports, RandomGenerator random)
             throws IOException {
         List<InetSocketAddress> addresses = new ArrayList<>();
         for (int port : ports) {
             addresses.add(new InetSocketAddress(InetAddress.getByAddress(LOOPBACK), port));
         }
-        return new PortServer(ensemble, random, null).begin(addresses);
+        return new PortServer(ensemble, settings, random, null).begin(addresses);
     }
 
     /**
@@ -96,9 +100,13 @@ public final class PortServer implements AutoCloseable {
      * @throws IOException if the address cannot be bound
      */
     public static PortServer openSecured(
-            ServedEnsemble ensemble, InetSocketAddress address, Supplier<SSLEngine> tls, RandomGenerator random)
+            ServedEnsemble ensemble,
+            PortSettings settings,
+            InetSocketAddress address,
+            Supplier<SSLEngine> tls,
+            RandomGenerator random)
             throws IOException {
-        return new PortServer(ensemble, random, tls).begin(List.of(address));
+        return new PortServer(ensemble, settings, random, tls).begin(List.of(address));
     }
 
     private PortServer begin(List<InetSocketAddress> wanted) throws IOException {
@@ -124,7 +132,7 @@ public final class PortServer implements AutoCloseable {
             channel.configureBlocking(false);
             channel.bind(address, BACKLOG);
             MemberClients clients =
-                    new MemberClients(ensemble, id, faults, tls == null ? Newcomers.LOOPBACK : Newcomers.TLS);
+                    new MemberClients(ensemble, settings, id, faults, tls == null ? Newcomers.LOOPBACK : Newcomers.TLS);
             SelectionKey unused = channel.register(selector, SelectionKey.OP_ACCEPT, clients);
             members.add(clients);
             addresses.add((InetSocketAddress) channel.getLocalAddress());
@@ -225,7 +233,7 @@ public final class PortServer implements AutoCloseable {
             channel.configureBlocking(false);
             channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
             SelectionKey key = channel.register(selector, 0);
-            ClientSocket socket = new ClientSocket(ensemble, channel, key, tls == null ? null : tls.get());
+            ClientSocket socket = new ClientSocket(ensemble, settings, channel, key, tls == null ? null : tls.get());
             Client client = new Client(clients, socket, random);
             key.attach(new Connected(clients, socket, client));
             ensemble.submit(() -> clients.add(client));

@@ -28,7 +28,7 @@ final class FrameReaderTest {
         byte[] all = new byte[29];
         bytes(9, 0, 1, 3).get(all);
         for (int step = 1; step <= all.length; step++) {
-            FrameReader reader = new FrameReader();
+            FrameReader reader = new FrameReader(PortSettings.MAX_REQUEST_BYTES);
             List<Integer> lengths = new ArrayList<>();
             for (int from = 0; from < all.length; from += step) {
                 ByteBuffer part = ByteBuffer.wrap(all, from, Math.min(step, all.length - from));
@@ -41,17 +41,18 @@ final class FrameReaderTest {
     @Test
     void wordIsReadInsteadOfTheFirstFrameOnly() {
         ByteBuffer word = StandardCharsets.US_ASCII.encode("ruok\n");
-        assertThat(new FrameReader().read(word.duplicate())).hasSize(1);
-        FrameReader later = new FrameReader();
+        assertThat(new FrameReader(PortSettings.MAX_REQUEST_BYTES).read(word.duplicate()))
+                .hasSize(1);
+        FrameReader later = new FrameReader(PortSettings.MAX_REQUEST_BYTES);
         assertThat(later.read(bytes(1))).hasSize(1);
         assertThatThrownBy(() -> later.read(word)).isInstanceOf(MalformedDataException.class);
     }
 
     @Test
     void lengthOutOfRangeIsRefusedBeforeMemoryIsTaken() {
-        for (int length : new int[] {-1, FrameReader.MAX_BYTES + 1, Integer.MAX_VALUE}) {
+        for (int length : new int[] {-1, PortSettings.MAX_REQUEST_BYTES + 1, Integer.MAX_VALUE}) {
             ByteBuffer frame = ByteBuffer.allocate(4).putInt(length).flip();
-            assertThatThrownBy(() -> new FrameReader().read(frame))
+            assertThatThrownBy(() -> new FrameReader(PortSettings.MAX_REQUEST_BYTES).read(frame))
                     .isInstanceOf(MalformedDataException.class)
                     .hasMessageContaining(String.valueOf(length));
         }

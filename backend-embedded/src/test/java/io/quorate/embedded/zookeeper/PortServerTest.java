@@ -83,7 +83,7 @@ final class PortServerTest {
     @Test
     void silentConnectionIsClosed() throws Exception {
         NoMembers ensemble = new NoMembers();
-        try (PortServer port = PortServer.open(ensemble, List.of(0), new Random(1));
+        try (PortServer port = PortServer.open(ensemble, PortSettings.DEFAULT, List.of(0), new Random(1));
                 Socket socket = new Socket(
                         port.addresses().get(0).getAddress(),
                         port.addresses().get(0).getPort())) {
@@ -106,7 +106,7 @@ final class PortServerTest {
                 SocketChannel client = SocketChannel.open(listener.getLocalAddress());
                 SocketChannel accepted = listener.accept()) {
             SelectionKey key = accepted.configureBlocking(false).register(selector, SelectionKey.OP_READ);
-            ClientSocket socket = new ClientSocket(new NoMembers(), accepted, key, null);
+            ClientSocket socket = new ClientSocket(new NoMembers(), PortSettings.DEFAULT, accepted, key, null);
             client.write(StandardCharsets.US_ASCII.encode("ruok"));
             assertThat(read(selector, socket)).hasSize(1);
             client.shutdownOutput();
@@ -136,6 +136,7 @@ final class PortServerTest {
         InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         try (PortServer port = PortServer.openSecured(
                 new NoMembers(),
+                PortSettings.DEFAULT,
                 any,
                 () -> {
                     throw new OutOfMemoryError("caused by a test");
