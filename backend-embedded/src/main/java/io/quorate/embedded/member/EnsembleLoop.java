@@ -272,7 +272,9 @@ public final class EnsembleLoop implements Runnable, Driving {
                 return true;
             }
             worked = true;
-            if (untilPromised && isHelpPromised()) {
+            // Rounds may be long, and the other members wait for the heartbeat of a tick.
+            boolean tickIsDue = (round + 1) % ROUNDS_PER_LOOK == 0 && monotonicNanos.getAsLong() - nextTick >= 0;
+            if (tickIsDue || (untilPromised && isHelpPromised())) {
                 signal();
                 return false;
             }

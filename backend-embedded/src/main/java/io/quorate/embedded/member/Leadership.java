@@ -34,6 +34,9 @@ final class Leadership {
     private static final int MAX_BATCH = 256;
     private static final int REAP_BATCH = 256;
 
+    /** The time after which a round of the loop takes no further request of a ZooKeeper client. */
+    private static final long PORT_SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
     /**
      * The minimum time that an empty container stays. A client that uses it again soon need not create it. Curator's recipes rely on
      * that.
@@ -59,6 +62,7 @@ final class Leadership {
     private final SessionExpiry expiry;
     private final DigestAudit audit;
     private final ArrayDeque<Incoming> requests = new ArrayDeque<>();
+    private final PortRequests<Incoming> portRequests;
     private final ArrayDeque<Proposed> proposed = new ArrayDeque<>();
     private final LongSupplier monotonicNanos;
     private final LongSupplier wallMillis;
@@ -77,6 +81,9 @@ final class Leadership {
 
     private @Nullable Validator validator;
     private boolean draining;
+
+    /** Whether the last request came from a port. */
+    private boolean portsTurn;
 
     /** The sessions whose signs of life are not noted yet. They share one reading of the clock, after their messages. */
     private long[] heard = new long[16];
@@ -100,6 +107,7 @@ final class Leadership {
         this.monotonicNanos = member.settings.monotonicNanos();
         this.wallMillis = member.settings.wallMillis();
         this.maxBytes = member.settings.heap().queueBytes();
+        this.portRequests = new PortRequests<>(maxBytes);
         this.maxBatchBytes = member.settings.heap().batchBytes();
         this.audit = new DigestAudit(member.id(), () -> member.members().voters(), this::onDifference);
         this.markedNanos = monotonicNanos.getAsLong();
@@ -114,6 +122,7 @@ final class Leadership {
     void drain() {
         draining = true;
         requests.clear();
+        portRequests.clear();
         requestBytes = 0;
     }
 
@@ -138,19 +147,23 @@ final class Leadership {
         }
     }
 
-    /** Queues a request. If too much waits, a batch is refused. */
+    /** Queues a request. If too much waits, that of a ZooKeeper client is refused. */
     private void controlled(long connection, PeerMessage.Control control) {
-        long weight =
-                control.request() instanceof Request.Batch ? control.request().weight() : 0;
-        if (control.request() instanceof Request.Unnumbered unnumbered) {
+        Request request = control.request();
+        Incoming incoming = new Incoming(connection, control.id(), request, 0);
+        if (!portRequests.isFor(request)) {
+            requests.add(incoming);
+            return;
+        }
+        if (request instanceof Request.Unnumbered unnumbered) {
             heardOf(unnumbered.session());
         }
-        if (weight > 0 && requestBytes + weight > maxBytes) {
-            Result why = new Result.LimitExceeded(Limit.WAITING_BYTES, 0, maxBytes, requestBytes + weight);
+        long weight = request.weight();
+        Result why = portRequests.refusal(request, weight);
+        if (why != null) {
             serving.answer(connection, new PeerMessage.ControlAnswered(control.id(), 0, why));
         } else {
-            requestBytes += weight;
-            requests.add(new Incoming(connection, control.id(), control.request(), weight));
+            portRequests.add(request instanceof Request.OfSession of ? of.session() : 0, incoming, weight);
         }
     }
 
@@ -280,7 +293,7 @@ final class Leadership {
     }
 
     private boolean propose(Validator judge) {
-        if (requests.isEmpty()) {
+        if (requests.isEmpty() && portRequests.isEmpty()) {
             return false;
         }
         long next = member.peer().nextIndex();
@@ -300,12 +313,15 @@ final class Leadership {
         long now = wallMillis.getAsLong();
         judge.limitTo(member.stateLimit());
         codec.use(member.format());
-        while (next != 0 && !requests.isEmpty() && count < MAX_BATCH && bytes < maxBatchBytes) {
+        long portUntil = portRequests.isEmpty() ? 0 : monotonicNanos.getAsLong() + PORT_SLICE_NANOS;
+        while (next != 0 && count < MAX_BATCH && bytes < maxBatchBytes) {
             if (taken++ % Prefetcher.GROUP == 0 && requests.size() > 1 && Prefetcher.helps(member.state())) {
                 prefetch();
             }
-            Incoming incoming = requests.remove();
-            requestBytes -= incoming.weight();
+            Incoming incoming = takeNext(portUntil);
+            if (incoming == null) {
+                break;
+            }
             Verdict verdict = judge.validate(incoming.request(), next, now);
             if (verdict instanceof Txn txn) {
                 byte[] payload = codec.encode(txn);
@@ -331,6 +347,16 @@ final class Leadership {
         // The round that proves the answers travels with the proposals.
         boolean unused = beginRound();
         return true;
+    }
+
+    /** Removes the next request. The members' own clients and those of ports take turns, until the time of the latter is over. */
+    private @Nullable Incoming takeNext(long portUntil) {
+        portsTurn = !portRequests.isEmpty()
+                && (!portsTurn || requests.isEmpty())
+                && monotonicNanos.getAsLong() - portUntil < 0;
+        Incoming next = portsTurn ? portRequests.remove() : requests.poll();
+        requestBytes -= next == null ? 0 : next.weight();
+        return next;
     }
 
     private void prefetch() {
@@ -391,6 +417,7 @@ final class Leadership {
             member.state().session(index).ifPresent(this::opened);
         } else if (txn instanceof Txn.CloseSession close) {
             expiry.closed(close.session());
+            portRequests.closed(close.session());
         } else if (txn instanceof Txn.Reap removed && removed.changes().size() >= REAP_BATCH && takesWrites()) {
             // More may wait than one tick after the other would remove.
             reap();

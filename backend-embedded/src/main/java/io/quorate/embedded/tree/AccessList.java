@@ -1,8 +1,6 @@
 package io.quorate.embedded.tree;
 
-import java.math.BigInteger;
-import java.util.ArrayList;
-import java.util.Collections;
+import java.lang.ref.WeakReference;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -10,9 +8,9 @@ import org.jspecify.annotations.Nullable;
  * Says who may do what with a node, as ZooKeeper's access control lists do. It binds the clients of a ZooKeeper port. The sessions of this
  * process may read and change every node.
  *
- * @param grants one or more, in the order that the client has chosen
+ * <p>Immutable. One request may use the same list thousands of times, so a list caches what it computes from all its grants.
  */
-public record AccessList(List<Grant> grants) {
+public final class AccessList {
 
     /** The permission to read a node, its children and its access list. */
     public static final int READ = 1;
@@ -45,6 +43,27 @@ public record AccessList(List<Grant> grants) {
     /** The estimated heap of a grant without its texts. */
     private static final int GRANT_BYTES = 120;
 
+    /** The permissions that the list gives to the client that asked last. */
+    private static final class LastCheck extends WeakReference<List<Identity>> {
+        final int permissions;
+
+        LastCheck(List<Identity> client, int permissions) {
+            super(client);
+            this.permissions = permissions;
+        }
+    }
+
+    /** The size from which a list remembers its last check. A smaller one is checked faster than that. */
+    private static final int REMEMBERING_BYTES = 1024;
+
+    private final List<Grant> grants;
+    private final int bytes;
+
+    /** The part of a node's digest that covers this list. */
+    final long digest;
+
+    private volatile @Nullable LastCheck lastCheck;
+
     /**
      * Identities that a client has proven, or to which an access list gives rights.
      *
@@ -63,16 +82,30 @@ public record AccessList(List<Grant> grants) {
             return switch (scheme) {
                 case "world" -> equals(ANYONE);
                 case DIGEST -> name.split(":").length == 2;
-                case ADDRESS -> range(name) != null;
+                case ADDRESS -> AddressRange.parse(name) != null;
                 case "x509" -> !name.isEmpty();
                 default -> false;
             };
         }
 
-        private boolean covers(Identity client) {
-            Range range = scheme.equals(ADDRESS) ? range(name) : null;
-            return scheme.equals(client.scheme)
-                    && (range == null ? name.equals(client.name) : range.contains(client.name));
+        /** Returns whether a client has this identity, or an address in this range. */
+        private boolean covers(List<Identity> client, @Nullable AddressRange address) {
+            if (scheme.equals(ADDRESS)) {
+                AddressRange range = AddressRange.parse(name);
+                return range != null && address != null && range.contains(address);
+            }
+            for (int i = 0; i < client.size(); i++) {
+                // Strings cache their hashes, and long names may differ only at the end.
+                Identity proven = client.get(i);
+                if (proven.name.hashCode() == name.hashCode() && isSame(proven)) {
+                    return true;
+                }
+            }
+            return isSame(ANYONE);
+        }
+
+        private boolean isSame(Identity other) {
+            return scheme.equals(other.scheme) && name.equals(other.name);
         }
 
         /** Hides the hash of a password. */
@@ -89,113 +122,88 @@ public record AccessList(List<Grant> grants) {
      */
     public record Grant(int permissions, Identity to) {}
 
-    /** Addresses whose first bits are equal. */
-    @SuppressWarnings("ArrayRecordComponent") // It lives for one comparison.
-    private record Range(byte[] address, int bits) {
-
-        boolean contains(String client) {
-            byte[] other = parse(client);
-            return other != null
-                    && other.length == address.length
-                    && prefix(other).equals(prefix(address));
-        }
-
-        private BigInteger prefix(byte[] whole) {
-            return new BigInteger(1, whole).shiftRight(8 * whole.length - bits);
-        }
-    }
-
-    /** Copies the list, which must not be empty. */
-    public AccessList {
-        grants = List.copyOf(grants);
+    /**
+     * Creates a list.
+     *
+     * @param grants one or more, in the order that the client has chosen
+     */
+    public AccessList(List<Grant> grants) {
+        this.grants = List.copyOf(grants);
         if (grants.isEmpty()) {
             throw new IllegalArgumentException("an access list must have an entry");
         }
+        int sum = 0;
+        for (Grant grant : grants) {
+            sum += GRANT_BYTES + grant.to.scheme.length() + grant.to.name.length();
+        }
+        boolean open = grants.size() == 1
+                && grants.get(0).permissions == ALL
+                && grants.get(0).to.isSame(ANYONE);
+        this.bytes = open ? 0 : sum;
+        this.digest = open ? 0 : Digest.access(grants);
     }
 
-    /** Almost all nodes share one list. The JDK would need some 20 ms for its own form of this method on the first use. */
+    /** Returns the entries in the order that the client has chosen. */
+    public List<Grant> grants() {
+        return grants;
+    }
+
     @Override
     public boolean equals(@Nullable Object other) {
-        return this == other || (other instanceof AccessList list && grants.equals(list.grants));
+        return this == other
+                || (other instanceof AccessList list && digest == list.digest && grants.equals(list.grants));
     }
 
     @Override
     public int hashCode() {
-        return grants.hashCode();
+        return Long.hashCode(digest);
     }
 
-    /** Returns whether a client has one of the permissions, given by their sum. */
+    @Override
+    public String toString() {
+        return "AccessList" + grants;
+    }
+
+    /**
+     * Returns whether a client has one of the permissions, given by their sum.
+     *
+     * @param client an unmodifiable list with at most one address; repeated checks with the same object take constant time
+     */
     public boolean allows(List<Identity> client, int permissions) {
-        return isOpen()
-                || grants.stream()
-                        .anyMatch(grant -> (grant.permissions & permissions) != 0
-                                && (grant.to.equals(ANYONE) || client.stream().anyMatch(grant.to::covers)));
+        if (isOpen()) {
+            return true;
+        }
+        LastCheck last = lastCheck;
+        if (last != null && last.refersTo(client)) {
+            return (last.permissions & permissions) != 0;
+        }
+        int granted = grantedTo(client);
+        if (bytes >= REMEMBERING_BYTES) {
+            lastCheck = new LastCheck(client, granted);
+        }
+        return (granted & permissions) != 0;
+    }
+
+    private int grantedTo(List<Identity> client) {
+        AddressRange address = null;
+        for (Identity proven : client) {
+            address = proven.scheme.equals(ADDRESS) ? AddressRange.parse(proven.name) : address;
+        }
+        int granted = 0;
+        for (Grant grant : grants) {
+            if ((grant.permissions & ~granted) != 0 && grant.to.covers(client, address)) {
+                granted |= grant.permissions;
+            }
+        }
+        return granted;
     }
 
     boolean isOpen() {
-        return equals(OPEN);
+        return bytes == 0;
     }
 
-    /** Returns the estimated heap in bytes. */
-    int sizeInBytes() {
-        return isOpen()
-                ? 0
-                : grants.stream()
-                        .mapToInt(grant -> GRANT_BYTES + grant.to.scheme.length() + grant.to.name.length())
-                        .sum();
-    }
-
-    private static @Nullable Range range(String text) {
-        int slash = text.indexOf('/');
-        byte[] address = parse(slash < 0 ? text : text.substring(0, slash));
-        if (address == null) {
-            return null;
-        }
-        int most = 8 * address.length;
-        try {
-            int bits = slash < 0 ? most : Integer.parseInt(text.substring(slash + 1));
-            return bits < 0 || bits > most ? null : new Range(address, bits);
-        } catch (NumberFormatException e) {
-            return null;
-        }
-    }
-
-    /** Returns the bytes of an address of version 4 or 6, or {@code null} if the text is none. */
-    private static byte @Nullable [] parse(String text) {
-        if (text.indexOf(':') < 0) {
-            List<String> numbers = List.of(text.split("\\.", -1));
-            return numbers.size() == 4 ? bytes(numbers, 10, 1) : null;
-        }
-        String[] halves = text.split("::", -1);
-        List<String> groups = new ArrayList<>(groups(halves[0]));
-        List<String> end = halves.length == 2 ? groups(halves[1]) : List.of();
-        int omitted = 8 - groups.size() - end.size();
-        if (halves.length > 2 || (halves.length == 2 ? omitted < 1 : omitted != 0)) {
-            return null;
-        }
-        groups.addAll(Collections.nCopies(omitted, "0"));
-        groups.addAll(end);
-        return bytes(groups, 16, 2);
-    }
-
-    private static List<String> groups(String half) {
-        return half.isEmpty() ? List.of() : List.of(half.split(":", -1));
-    }
-
-    /** Returns the bytes of some numbers, each of which takes {@code size} bytes. */
-    private static byte @Nullable [] bytes(List<String> numbers, int radix, int size) {
-        byte[] bytes = new byte[numbers.size() * size];
-        for (int i = 0; i < bytes.length; i++) {
-            String digits = numbers.get(i / size);
-            boolean isNumber = !digits.isEmpty()
-                    && digits.length() <= 4
-                    && digits.chars().allMatch(digit -> Character.digit(digit, radix) >= 0);
-            int number = isNumber ? Integer.parseInt(digits, radix) : Integer.MAX_VALUE;
-            if (number >= 1 << (8 * size)) {
-                return null;
-            }
-            bytes[i] = (byte) (number >>> (8 * (size - 1 - i % size)));
-        }
+    /** Returns the estimated heap in bytes; 0 for an open list. */
+    public int sizeInBytes() {
         return bytes;
     }
 

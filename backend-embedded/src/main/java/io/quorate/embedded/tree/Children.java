@@ -26,22 +26,21 @@ final class Children {
     @Nullable
     Znode last;
 
-    /** Adds a node that no other child is newer than, except those of the same transaction. */
-    void add(Znode node) {
+    /**
+     * Adds a node that no other child is newer than, except those of the same transaction. A search for its place would take quadratic time
+     * in a large transaction.
+     *
+     * @return whether it is in order; if not, the caller {@linkplain #sortFrom sorts} the new children when the transaction ends
+     */
+    boolean add(Znode node) {
         Znode before = last;
-        while (before != null && before.czxid == node.czxid && CREATION_ORDER.compare(node, before) < 0) {
-            before = before.previous;
-        }
-        insert(node, before);
+        append(node);
+        return before == null || CREATION_ORDER.compare(before, node) < 0;
     }
 
     /** Adds a node at the end, regardless of its age. The caller sorts the children afterwards. */
     void append(Znode node) {
-        insert(node, last);
-    }
-
-    private void insert(Znode node, @Nullable Znode before) {
-        link(node, before);
+        link(node);
         count++;
     }
 
@@ -63,31 +62,29 @@ final class Children {
 
     /** Restores creation order after {@link #append}. */
     void sort() {
-        List<Znode> nodes = new ArrayList<>(count);
-        for (Znode node = first; node != null; node = node.next) {
-            nodes.add(node);
+        sortFrom(Long.MIN_VALUE);
+    }
+
+    /** Restores the order of the last children, which were created at an index or later. */
+    void sortFrom(long index) {
+        List<Znode> nodes = new ArrayList<>();
+        for (; last != null && last.czxid >= index; last = last.previous) {
+            nodes.add(last);
         }
         nodes.sort(CREATION_ORDER);
-        first = null;
-        last = null;
         for (Znode node : nodes) {
-            link(node, last);
+            link(node);
         }
     }
 
-    private void link(Znode node, @Nullable Znode before) {
-        Znode after = before == null ? first : before.next;
-        node.previous = before;
-        node.next = after;
-        if (before == null) {
+    private void link(Znode node) {
+        node.previous = last;
+        node.next = null;
+        if (last == null) {
             first = node;
         } else {
-            before.next = node;
+            last.next = node;
         }
-        if (after == null) {
-            last = node;
-        } else {
-            after.previous = node;
-        }
+        last = node;
     }
 }

@@ -5,6 +5,7 @@ import io.quorate.embedded.zab.ZabConfig;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -78,21 +79,19 @@ final class Digest {
                 + node.aversion * K8
                 + node.kind.number() * K9
                 + (node.array == null ? -1 : node.dataLength()) * K10
-                + access(node.access);
+                + node.access.digest;
         if (children != null) {
             hash += children.cversion * K11 + children.sequence * K12 + children.count * K13;
         }
         return mix(hash);
     }
 
-    /** Returns the hash of an access list, which is 0 if everybody may do everything. */
-    private static long access(AccessList list) {
+    /** Returns the hash of an access list that is not open. That of an open one is 0. */
+    static long access(List<AccessList.Grant> grants) {
         long hash = 0;
-        if (!list.isOpen()) {
-            for (AccessList.Grant grant : list.grants()) {
-                AccessList.Identity to = grant.to();
-                hash = text(text(hash + grant.permissions() * K1, to.scheme()), to.name());
-            }
+        for (AccessList.Grant grant : grants) {
+            AccessList.Identity to = grant.to();
+            hash = text(text(hash + grant.permissions() * K1, to.scheme()), to.name());
         }
         return hash;
     }

@@ -137,7 +137,11 @@ public sealed interface Request {
         @Override
         public long weight() {
             long weight = ITEM_BYTES * (1 + ops.size());
+            for (AccessList.Identity identity : client) {
+                weight += ITEM_BYTES / 2 + identity.name().length();
+            }
             for (TreeOp op : ops) {
+                weight += op.path().length();
                 if (op instanceof TreeOp.Create create) {
                     weight += sizeOf(create.value()) + create.access().sizeInBytes();
                 } else if (op instanceof TreeOp.Update update) {

@@ -87,6 +87,7 @@ public final class StateMachine {
         for (int i = 0; i < changes.size(); i++) {
             applyChange(index, write.timeMillis(), session, changes.get(i));
         }
+        tree.endTransaction(index);
         sessions.remember(session, write.operation(), write.acknowledged(), index, write.result());
     }
 

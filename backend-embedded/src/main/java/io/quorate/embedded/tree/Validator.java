@@ -32,6 +32,8 @@ public final class Validator {
     private final StateMachine state;
     private final TreeLimits configured;
     private TreeLimits limits;
+    private TreeLimits portLimits;
+    private final Reserve reserve = new Reserve();
     private long roomBytes = Long.MAX_VALUE;
     final Pending pending;
     private final TxnCodec codec = new TxnCodec();
@@ -49,10 +51,12 @@ public final class Validator {
         this.state = state;
         this.configured = limits;
         this.limits = limits;
+        this.portLimits = Reserve.leftOf(limits);
         this.pending = new Pending(state);
         this.lastIndex = state.appliedIndex();
         for (SessionRecord session : state.sessions.all()) {
             sessions.put(ByteBuffer.wrap(session.opening.password()), session.id);
+            reserve.opened(session.opening.ownerName());
         }
     }
 
@@ -81,6 +85,7 @@ public final class Validator {
         if (bytes != roomBytes) {
             roomBytes = bytes;
             limits = configured.within(bytes);
+            portLimits = Reserve.leftOf(limits);
         }
     }
 
@@ -111,13 +116,15 @@ public final class Validator {
             return new Verdict.Answer(opened, Result.Done.INSTANCE);
         }
         int count = pending.sessionCount + 1;
-        if (count > limits.sessions()) {
-            return refused(new Result.LimitExceeded(Limit.SESSIONS, 0, limits.sessions(), count));
+        int most = reserve.sessionsFor(open.ownerName(), limits.sessions());
+        if (count > most) {
+            return refused(new Result.LimitExceeded(Limit.SESSIONS, 0, most, count));
         }
         Txn.OpenSession opening =
                 new Txn.OpenSession(open.password(), open.timeoutMillis(), open.ownerName(), nowMillis);
         pending.add(new Draft(pending, limits, index, new PendingSession(index, opening)));
         pending.sessionCount++;
+        reserve.opened(open.ownerName());
         sessions.put(password, index);
         return opening;
     }
@@ -132,6 +139,7 @@ public final class Validator {
         connections.remove(session.id);
         pending.add(draft);
         pending.sessionCount--;
+        reserve.closed(session.opening.ownerName());
         return new Txn.CloseSession(session.id, close.expired(), nowMillis, draft.changes);
     }
 
@@ -320,7 +328,7 @@ public final class Validator {
 
     /** A batch that changes nothing needs no transaction. Its answer is true once all proposals are applied on which it was judged. */
     private Verdict judgeBatch(Request.Batch batch, PendingSession session, long index, long nowMillis) {
-        Draft draft = new Draft(pending, limits, index, session);
+        Draft draft = new Draft(pending, portLimits, index, session);
         // Other servers may have admitted the clients to larger values than this ensemble's own.
         draft.maxDataBytes = TreeLimits.HARD_DATA_BYTES;
         Result failure = new BatchDraft(draft, batch.client()).add(batch.ops());

@@ -53,8 +53,11 @@ final class Znode {
     int aversion;
     AccessList access = AccessList.OPEN;
 
-    /** Whether the tree's sum of hashes lacks this node, see {@link ZnodeTree}. */
+    /** Whether the tree's sum of hashes lacks the metadata of this node, see {@link ZnodeTree}. */
     boolean unsummed;
+
+    /** Whether the sum also lacks its value. */
+    boolean valueUnsummed;
 
     /** The number of the last snapshot that contains this node. */
     int snapshot;
@@ -166,12 +169,9 @@ final class Znode {
     }
 
     /** Returns the estimated heap of a node. The path length counts only for a node that a session owns. */
-    @SuppressWarnings("ReferenceEquality")
     private static int sizeInBytes(NodeKind kind, int pathLength, int nameLength, int dataLength, AccessList access) {
         int owned = kind == NodeKind.EPHEMERAL ? OWNED_BYTES + pathLength : 0;
-        // Almost all nodes have this very list, which takes nothing.
-        int permissions = access == AccessList.OPEN ? 0 : access.sizeInBytes();
-        return OVERHEAD_BYTES + owned + nameLength + dataLength + permissions;
+        return OVERHEAD_BYTES + owned + nameLength + dataLength + access.sizeInBytes();
     }
 
     private int pathLength() {

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * before they change a node.
  *
  * <p>The digest is a sum of hashes, and callers ask for it about once in a thousand transactions. A changed node
- * therefore leaves the sum. It is hashed again when a caller asks, or when enough changed nodes have accumulated.
+ * therefore leaves the sum. It is hashed again when a caller asks, or when enough changed nodes have accumulated. Its value
+ * leaves the sum only if that changes: a node of 1 MB may gain thousands of children in one transaction.
  */
 final class ZnodeTree {
 
@@ -28,6 +29,10 @@ final class ZnodeTree {
     final NodeIndex byPath = new NodeIndex();
 
     private final List<Znode> unsummed = new ArrayList<>();
+
+    /** The lists of children in which the present transaction has left its nodes out of order. */
+    private final Set<Children> unsorted = new LinkedHashSet<>();
+
     final Set<Znode> spentContainers = new LinkedHashSet<>();
     final Set<Znode> ttlNodes = new LinkedHashSet<>();
     long nodes;
@@ -43,8 +48,9 @@ final class ZnodeTree {
     long digest() {
         for (Znode node : unsummed) {
             if (node.unsummed) {
-                sum += Digest.node(node);
+                sum += Digest.metadata(node) + (node.valueUnsummed ? Digest.value(node) : 0);
                 node.unsummed = false;
+                node.valueUnsummed = false;
             }
         }
         unsummed.clear();
@@ -86,7 +92,9 @@ final class ZnodeTree {
         node.access = change.access();
         beforeChange(parent);
         Children siblings = parent.childrenForChange();
-        siblings.add(node);
+        if (!siblings.add(node)) {
+            unsorted.add(siblings);
+        }
         siblings.cversion++;
         if (change.sequential()) {
             siblings.sequence++;
@@ -101,10 +109,19 @@ final class ZnodeTree {
         return node;
     }
 
+    /** Restores the order of children after the last change of a transaction. */
+    void endTransaction(long index) {
+        if (!unsorted.isEmpty()) {
+            unsorted.forEach(children -> children.sortFrom(index));
+            unsorted.clear();
+        }
+    }
+
     /** Replaces the value of a node and returns the node. */
     Znode update(long index, long timeMillis, NodeChange.Updated change) {
         Znode node = get(change.path());
         beforeChange(node);
+        subtractValue(node);
         bytes -= node.dataLength();
         node.setData(change.data());
         bytes += node.dataLength();
@@ -137,8 +154,9 @@ final class ZnodeTree {
             snapshot.beforeDelete(node);
         }
         if (!node.unsummed) {
-            sum -= Digest.node(node);
+            sum -= Digest.metadata(node);
         }
+        subtractValue(node);
         node.unsummed = false;
         beforeChange(parent);
         Children siblings = parent.childrenForChange();
@@ -163,6 +181,7 @@ final class ZnodeTree {
         nodes++;
         bytes += node.sizeInBytes();
         sumLater(node);
+        node.valueUnsummed = true;
         if (node.kind == NodeKind.TTL) {
             ttlNodes.add(node);
         } else if (node.isSpentContainer()) {
@@ -197,8 +216,15 @@ final class ZnodeTree {
             snapshot.beforeChange(node);
         }
         if (!node.unsummed) {
-            sum -= Digest.node(node);
+            sum -= Digest.metadata(node);
             sumLater(node);
+        }
+    }
+
+    private void subtractValue(Znode node) {
+        if (!node.valueUnsummed) {
+            sum -= Digest.value(node);
+            node.valueUnsummed = true;
         }
     }
 

@@ -44,9 +44,6 @@ final class Client {
     /** The state of an event: connected. */
     private static final int CONNECTED = 3;
 
-    /** The first part of the names of the sessions that clients of a port own; no client can resume any other one. */
-    private static final String OWNER = "zookeeper-client-";
-
     /** A connection is read as long as no more requests wait than this, with no more bytes, and no more bytes of replies. */
     private static final int MAX_WAITING = 1_000;
 
@@ -102,7 +99,7 @@ final class Client {
 
     /** Returns whether a session belongs to a client of a port, and not to this process. */
     static boolean owns(SessionView session) {
-        return session.ownerName().startsWith(OWNER);
+        return SessionView.isOfPort(session.ownerName());
     }
 
     long session() {
@@ -263,13 +260,15 @@ final class Client {
     private void open(int timeoutMillis, boolean withReadOnly) {
         byte[] password = new byte[Txn.OpenSession.PASSWORD_BYTES];
         random.nextBytes(password);
-        control(new Request.OpenSession(password, timeoutMillis, OWNER + address()), (index, result) -> {
-            if (result instanceof Result.Done) {
-                begin(index, timeoutMillis, password, withReadOnly);
-            } else {
-                end();
-            }
-        });
+        control(
+                new Request.OpenSession(password, timeoutMillis, SessionView.PORT_OWNER + address()),
+                (index, result) -> {
+                    if (result instanceof Result.Done) {
+                        begin(index, timeoutMillis, password, withReadOnly);
+                    } else {
+                        end();
+                    }
+                });
     }
 
     private void resume(long id, byte[] password, boolean withReadOnly) {

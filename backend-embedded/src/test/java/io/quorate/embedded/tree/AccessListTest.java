@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.embedded.tree.AccessList.Grant;
 import io.quorate.embedded.tree.AccessList.Identity;
+import java.util.AbstractList;
+import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,9 +48,54 @@ final class AccessListTest {
                 ":",
                 "1::2::3",
                 "::12345",
-                "::/129"
+                "::/129",
+                "1.2.3.4.5",
+                "1.2.3.",
+                "1.2..4",
+                ":::",
+                "1:2:3:4:5:6:7",
+                "1:2:3:4:5:6:7:8:9",
+                "1:2:3:4::5:6:7:8",
+                "1.2.3.4/:",
+                "1.2.3.4/"
             })
     void textThatIsNoRangeIsRefused(String text) {
         assertThat(new Identity("ip", text).isValid()).isFalse();
+    }
+
+    @Test
+    void longListDoesNotConfuseTwoClients() {
+        Identity ann = new Identity("digest", "ann:x");
+        AccessList list = new AccessList(Collections.nCopies(100, new Grant(AccessList.READ, ann)));
+        List<Identity> granted = List.of(ann);
+        List<Identity> other = List.of(new Identity("x509", "ann:x"));
+        for (int i = 0; i < 2; i++) {
+            assertThat(list.allows(granted, AccessList.READ)).isTrue();
+            assertThat(list.allows(granted, AccessList.WRITE)).isFalse();
+            assertThat(list.allows(other, AccessList.READ)).isFalse();
+        }
+    }
+
+    @Test
+    void repeatedCheckDoesNotVisitTheGrantsAgain() {
+        int[] reads = new int[1];
+        List<Identity> client = new AbstractList<>() {
+            @Override
+            public Identity get(int index) {
+                reads[0]++;
+                return new Identity("digest", "bob:x");
+            }
+
+            @Override
+            public int size() {
+                return 1;
+            }
+        };
+        AccessList list =
+                new AccessList(Collections.nCopies(1000, new Grant(AccessList.READ, new Identity("digest", "ann:x"))));
+        for (int i = 0; i < 100; i++) {
+            assertThat(list.allows(client, AccessList.READ)).isFalse();
+        }
+        assertThat(reads[0]).isLessThan(2000);
     }
 }

@@ -150,4 +150,16 @@ final class BatchTest {
         assertThat(leader.state.snapshot(Key.ROOT).entries()).hasSize(Key.MAX_DEPTH);
         assertThat(leader.state.list(Key.ROOT, Listing.Content.KEYS).keys()).containsExactly(Key.of("/d"));
     }
+
+    @Test
+    void childrenOfOneTransactionAreOrderedByName() {
+        run(1, create("/z", CreateMode.PERSISTENT));
+        run(
+                1,
+                create("/c", CreateMode.PERSISTENT),
+                create("/a", CreateMode.PERSISTENT),
+                create("/b", CreateMode.PERSISTENT));
+        assertThat(new PathReader(leader.state).children("/")).containsExactly("z", "a", "b", "c");
+        leader.state.checkInvariants();
+    }
 }

@@ -111,6 +111,7 @@ final class Twin {
     final TreeMap<Long, Session> sessions;
     final TreeMap<Long, Long> closed;
     final TreeLimits limits;
+    private boolean fromPort;
 
     Twin(TreeLimits limits) {
         this.limits = limits;
@@ -127,7 +128,13 @@ final class Twin {
         closed = new TreeMap<>(other.closed);
     }
 
+    /** Returns the part of a limit that the present request may use. */
+    private long room(long limit) {
+        return fromPort ? limit - limit / 8 : limit;
+    }
+
     Outcome execute(Request request, long index, long now, Twin applied) {
+        fromPort = request instanceof Request.Batch;
         if (request instanceof Request.OpenSession) {
             if (sessions.size() >= limits.sessions()) {
                 return refuse(Limit.SESSIONS, limits.sessions(), sessions.size() + 1L);
@@ -256,7 +263,12 @@ final class Twin {
             Node after = node.permit(permit.access(), 1);
             long more = size(path, after) - size(path, node);
             long bytes = bytes() + more;
-            check(more <= 0 || bytes <= limits.totalBytes(), Limit.TOTAL_BYTES, position, limits.totalBytes(), bytes);
+            check(
+                    more <= 0 || bytes <= room(limits.totalBytes()),
+                    Limit.TOTAL_BYTES,
+                    position,
+                    room(limits.totalBytes()),
+                    bytes);
             nodes.put(path, after);
         }
     }
@@ -335,7 +347,12 @@ final class Twin {
         checkData(position, value);
         int more = length(value) - length(node.data);
         long bytes = bytes() + more;
-        check(more <= 0 || bytes <= limits.totalBytes(), Limit.TOTAL_BYTES, position, limits.totalBytes(), bytes);
+        check(
+                more <= 0 || bytes <= room(limits.totalBytes()),
+                Limit.TOTAL_BYTES,
+                position,
+                room(limits.totalBytes()),
+                bytes);
         nodes.put(path, node.set(index, now, value));
     }
 
@@ -353,10 +370,10 @@ final class Twin {
                 parent.kind != NodeKind.EPHEMERAL,
                 new Result.Failed(Result.Reason.SESSION_OWNED_HAS_NO_CHILDREN, position));
         int siblings = children(parentPath).size();
-        check(siblings < limits.children(), Limit.CHILDREN, position, limits.children(), siblings + 1L);
-        check(nodes.size() < limits.nodes(), Limit.NODES, position, limits.nodes(), nodes.size() + 1L);
+        check(siblings < room(limits.children()), Limit.CHILDREN, position, room(limits.children()), siblings + 1L);
+        check(nodes.size() < room(limits.nodes()), Limit.NODES, position, room(limits.nodes()), nodes.size() + 1L);
         long bytes = bytes() + size(path, node);
-        check(bytes <= limits.totalBytes(), Limit.TOTAL_BYTES, position, limits.totalBytes(), bytes);
+        check(bytes <= room(limits.totalBytes()), Limit.TOTAL_BYTES, position, room(limits.totalBytes()), bytes);
         if (node.kind == NodeKind.EPHEMERAL) {
             List<String> owned = owned(node.owner);
             int count = owned.size() + 1;
