@@ -75,7 +75,7 @@ final class CommitOperation extends SlottedWrite {
         if (!expected.known(this) || !parents.known(this, commit, context.paths())) {
             return false;
         }
-        expected.checkStripes(plan);
+        expected.addChecks(plan);
         guards(plan);
         changes(plan);
         return true;

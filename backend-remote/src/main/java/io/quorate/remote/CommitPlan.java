@@ -1,5 +1,6 @@
 package io.quorate.remote;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,8 @@ final class CommitPlan {
         AHEAD,
         /** Requires that no key of a stripe has been created since. */
         STRIPE,
+        /** States the expected revisions, and requires that the adapter's nodes have not been deleted. */
+        REVISIONS,
         /** Checks a guard. */
         GUARD,
         /** Creates a missing parent for an operation. */
@@ -67,6 +70,18 @@ final class CommitPlan {
 
     void stripe(int stripe, Op check) {
         add(check, Purpose.STRIPE, stripe, 0);
+    }
+
+    /**
+     * Writes the expected revisions to slot 0. An embedded ensemble compares them, see {@link ExpectedRevisions}.
+     *
+     * @param revisions one for each later operation that names a version, in their order
+     */
+    void revisions(String slotZero, List<Long> revisions) {
+        ByteBuffer data = ByteBuffer.allocate(revisions.size() * Long.BYTES);
+        revisions.forEach(data::putLong);
+        // The overhead of the later operations has room for their revisions.
+        add(Op.setData(slotZero, data.array(), -1), Purpose.REVISIONS, 0, 0);
     }
 
     void guard(int index, String path, int version) {

@@ -206,7 +206,7 @@ final class EnqueueOperation extends SlottedWrite {
         queues.forEach(queue -> queue.findOwn(prefix));
         for (int i = 0; i < queues.size(); i++) {
             Queue queue = queues.get(i);
-            Optional<String> foreign = Tickets.foreign(queue.children);
+            Optional<String> foreign = Tickets.foreign(queue.key, queue.children);
             if (foreign.isPresent()) {
                 giveUp(CommitFailedException.foreignEntry(i, queue.key, foreign.get()));
                 return;

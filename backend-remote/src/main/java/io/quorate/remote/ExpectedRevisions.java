@@ -19,6 +19,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Unknown revisions are looked up together with the stripes of their keys, in one atomic read. If a key has a later revision, the
  * expectation can never be met again. The commit is then sent with a check that fails, so that the server names the first obstacle. If
  * the key has an earlier revision or does not exist, the server may lag behind, so the look-up is repeated behind a barrier.
+ *
+ * <p>The stripes count only creations by adapters with the same namespace. The commit therefore also writes the
+ * expected revisions to slot 0. An embedded ensemble, whose own clients know no stripes, compares them with the nodes. A
+ * ZooKeeper server only stores them. On both, the write fails after a recursive deletion of the adapter's nodes, which
+ * lets the stripes count from the start.
  */
 final class ExpectedRevisions {
 
@@ -26,7 +31,7 @@ final class ExpectedRevisions {
     private record Expectation(String path, long revision) {}
 
     private final SessionContext context;
-    private final Set<Expectation> required = new LinkedHashSet<>();
+    private final List<Expectation> required = new ArrayList<>();
     private final Set<Expectation> hopeless = new HashSet<>();
     private Renewal.@Nullable Barrier barrier;
     private boolean behindBarrier;
@@ -39,6 +44,7 @@ final class ExpectedRevisions {
         required.clear();
     }
 
+    /** Adds an expectation. Call this in the order of the guards and operations. */
     void require(String path, long revision) {
         required.add(new Expectation(path, revision));
     }
@@ -101,7 +107,7 @@ final class ExpectedRevisions {
         }
         for (int i = 0; i < stripes.size(); i++) {
             if (!(results.get(i) instanceof OpResult.GetDataResult stripe)) {
-                commit.failNow(SlottedWrite.missingLayout());
+                commit.restoreLayout();
                 return false;
             }
             context.stripes().stripeRead(stripes.get(i), stripe.getStat().getVersion());
@@ -131,8 +137,11 @@ final class ExpectedRevisions {
         }
     }
 
-    /** Adds the checks that the observations are still valid. */
-    void checkStripes(CommitPlan plan) {
+    /** Adds the checks that the observations are still valid, and the expected revisions. */
+    void addChecks(CommitPlan plan) {
+        if (required.isEmpty()) {
+            return;
+        }
         Map<Integer, Integer> versions = new TreeMap<>();
         for (Expectation expectation : required) {
             if (!hopeless.contains(expectation)) {
@@ -141,6 +150,9 @@ final class ExpectedRevisions {
         }
         versions.forEach((stripe, version) ->
                 plan.stripe(stripe, Op.check(context.stripes().node(stripe), version)));
+        plan.revisions(
+                context.layout().slot(context.id().value(), 0),
+                required.stream().map(Expectation::revision).toList());
     }
 
     /** Returns the version to check for the revision of a key. */

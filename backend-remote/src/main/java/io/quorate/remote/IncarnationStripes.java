@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * could accept the new node. The adapter therefore counts creations. Keys are spread over {@value #COUNT} stripes, each a node, and
  * every transaction that creates an entry also writes the stripe of its key. If a stripe still has the version that was read before a
  * key was observed, no key of the stripe has been created since. A key that exists is then the observed one. Names of tickets are
- * never used again and need no stripe.
+ * never used again and need no stripe. Other programs do not write the stripes; see {@link ExpectedRevisions}.
  *
  * <p>Observations are kept for a limited number of keys. The least recently used are dropped first. Confined to the lane.
  */

@@ -49,6 +49,7 @@ final class Renewal {
     private static final int MAX_IN_FLIGHT = 2;
 
     private final Layout layout;
+    private final IncarnationStripes stripes;
     private final String path;
     private final List<ACL> acl;
     private final Lane lane;
@@ -92,6 +93,7 @@ final class Renewal {
 
     Renewal(
             Layout layout,
+            IncarnationStripes stripes,
             long session,
             List<ACL> acl,
             Duration timeout,
@@ -100,6 +102,7 @@ final class Renewal {
             Dispatcher dispatcher,
             Requests requests) {
         this.layout = layout;
+        this.stripes = stripes;
         this.path = layout.slot(session, 0);
         this.acl = acl;
         this.ticker = ticker;
@@ -261,16 +264,23 @@ final class Renewal {
         void end(QuorateException cause) {}
     }
 
+    /**
+     * Creates the adapter's nodes and slot 0 again, ahead of the next request. The stripes may have been deleted too, so
+     * their known versions are dropped before slot 0 exists again.
+     */
+    void restoreNodes(Operation owner, Runnable then) {
+        stripes.forgetAll();
+        layout.create(requests, owner);
+        Op slot = Op.create(path, NO_DATA, acl, CreateMode.EPHEMERAL);
+        requests.multi(owner, List.of(slot), (code, results) -> then.run());
+    }
+
     private void restore() {
         log.warn("{} was deleted; it is created again", path);
         dispatcher.submit(new Operation() {
             @Override
             void send() {
-                layout.create(requests, this);
-                requests.multi(
-                        this,
-                        List.of(Op.create(path, NO_DATA, acl, CreateMode.EPHEMERAL)),
-                        (code, results) -> dispatcher.done(this));
+                restoreNodes(this, () -> dispatcher.done(this));
             }
 
             @Override

@@ -24,9 +24,6 @@ record SessionContext(
 
     /** Creates the adapter's own nodes again, ahead of the next request. The stripes then count from the start. */
     void restoreLayout(Operation op) {
-        for (int stripe = 0; stripe < IncarnationStripes.COUNT; stripe++) {
-            stripes.forget(stripe);
-        }
-        layout.create(requests, op);
+        renewal.restoreNodes(op, () -> {});
     }
 }

@@ -166,6 +166,7 @@ final class SessionOpening implements Watcher {
         List<ACL> acl = config.acl();
         Layout layout = new Layout(paths.privateRoot(), acl);
         Requests requests = new Requests(zooKeeper, lane, dispatcher, this::expired);
+        IncarnationStripes stripes = new IncarnationStripes(layout);
         SessionContext made = new SessionContext(
                 id,
                 paths,
@@ -176,10 +177,10 @@ final class SessionOpening implements Watcher {
                 lane,
                 dispatcher,
                 requests,
-                new Renewal(layout, id.value(), acl, granted, config.ticker(), lane, dispatcher, requests),
+                new Renewal(layout, stripes, id.value(), acl, granted, config.ticker(), lane, dispatcher, requests),
                 new SlotPool(layout, id.value(), acl, dispatcher),
                 new Removals(lane, dispatcher),
-                new IncarnationStripes(layout),
+                stripes,
                 new WatchRegistry(lane, dispatcher, requests));
         context = made;
         dispatcher.connected();

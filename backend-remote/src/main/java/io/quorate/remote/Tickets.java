@@ -1,5 +1,6 @@
 package io.quorate.remote;
 
+import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.spi.QueueEntry;
 import io.quorate.spi.TicketName;
@@ -48,15 +49,20 @@ final class Tickets {
     }
 
     /** Returns a child of a queue that is neither a ticket nor a note of a recipe. The names of notes begin with a tilde. */
-    static Optional<String> foreign(List<String> children) {
+    static Optional<String> foreign(Key queue, List<String> children) {
         return children.stream()
-                .filter(child -> !child.startsWith("~") && !TicketName.isReserved(child))
+                .filter(child -> !child.startsWith("~") && ticket(queue, child).isEmpty())
                 .findFirst();
     }
 
     /** Returns a child of a queue as a ticket; empty if it is something else. */
     static Optional<QueueEntry> ticket(Key queue, String child) {
-        return TicketName.parse(child).map(name -> new QueueEntry(queue.child(child), name));
+        try {
+            return TicketName.parse(child).map(name -> new QueueEntry(queue.child(child), name));
+        } catch (InvalidKeyException tooLong) {
+            // A client with another namespace can use a queue that is too long or too deep for this one.
+            return Optional.empty();
+        }
     }
 
     /** Returns the tickets among the children of a queue, in order. */

@@ -18,15 +18,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Sessions of both kinds on one embedded ensemble. Those of each backend come alternately from the process itself and over the ZooKeeper port. */
+/** Sessions of both kinds on one embedded ensemble. They come alternately from the process itself and over the ZooKeeper port. */
 final class MixedFixture extends ZooKeeperFixture {
 
     private final PortServers servers;
     private final List<Backend> mixed = new ArrayList<>();
+    private final AtomicInteger opened;
 
-    MixedFixture(PortServers servers) {
+    /** Creates a fixture whose first session is an in-process one, or else one over the port. */
+    MixedFixture(PortServers servers, boolean inProcessFirst) {
         super(servers, Key.ROOT, newName(), Duration.ofMillis(100));
         this.servers = servers;
+        this.opened = new AtomicInteger(inProcessFirst ? 0 : 1);
         mixed.add(new MixedBackend(super.backend()));
     }
 
@@ -35,7 +38,6 @@ final class MixedFixture extends ZooKeeperFixture {
 
         private final Backend own = servers.newBackend();
         private final Backend remote;
-        private final AtomicInteger opened = new AtomicInteger();
 
         MixedBackend(Backend remote) {
             this.remote = remote;

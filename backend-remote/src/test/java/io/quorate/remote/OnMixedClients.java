@@ -11,6 +11,6 @@ interface OnMixedClients extends BackendFixture.Factory {
 
     @Override
     default BackendFixture newFixture() {
-        return new MixedFixture(OnPort.SERVERS);
+        return new MixedFixture(OnPort.SERVERS, true);
     }
 }

@@ -8,6 +8,7 @@ import io.quorate.AccessDeniedException;
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.CommitFailedException;
+import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.QuorateOptions;
@@ -207,6 +208,37 @@ final class ZooKeeperOperatorTest {
         assertThat(client.lock("orders").acquire(Duration.ofSeconds(10)).isHeld())
                 .isTrue();
         assertThat(await(client.lock("orders").viewAsync()).all()).hasSize(1);
+    }
+
+    /** The counters of creations are deleted too, and reach their old values again. */
+    @Test
+    void staleWriteFailsAfterTheNamespaceWasDeleted() throws Exception {
+        ZooKeeperBackend backend = backend(config("wiped"));
+        Key key = Key.of("entry");
+        Commit creation = Commit.builder().create(key, null).build();
+        await(open(backend).commit(creation));
+        Session reader = open(backend);
+        Entry read = await(reader.get(key, Read.LATEST)).orElseThrow();
+
+        ZKUtil.deleteRecursive(raw(), "/wiped");
+        await(open(backend).commit(creation));
+
+        assertThatThrownBy(
+                        () -> await(reader.commit(Commit.builder().delete(read).build())))
+                .matches(CommitFailedException.Reason.UNEXPECTED_REVISION::isReasonOf, "UNEXPECTED_REVISION");
+    }
+
+    @Test
+    void conditionalWriteRestoresTheDeletedCounters() throws Exception {
+        Session session = open(backend(config("counters")));
+        Key key = Key.of("entry");
+        await(session.commit(Commit.builder().create(key, null).build()));
+        Entry read = await(session.get(key, Read.LATEST)).orElseThrow();
+
+        ZKUtil.deleteRecursive(raw(), "/counters/quorate/incarnations");
+        await(session.commit(Commit.builder().delete(read).build()));
+
+        assertThat(await(session.get(key, Read.LATEST))).isEmpty();
     }
 
     @Test

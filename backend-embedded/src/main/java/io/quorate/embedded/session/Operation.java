@@ -273,6 +273,9 @@ abstract class Operation<T extends @Nullable Object> {
         /** For each queue the tickets ahead of the new one, as soon as the state shows the new ones. */
         private final List<List<QueueEntry>> ahead = new ArrayList<>(1);
 
+        /** The reason to give the tickets back: a listed queue has an entry of another program. */
+        private @Nullable CommitFailedException foreign;
+
         Enqueuing(
                 ClientSession owner,
                 List<Key> queues,
@@ -330,6 +333,7 @@ abstract class Operation<T extends @Nullable Object> {
         void begin(long nanos) {
             super.begin(nanos);
             ahead.clear();
+            foreign = null;
         }
 
         /** Later the tickets ahead may have left, and the new tickets as well. */
@@ -337,6 +341,12 @@ abstract class Operation<T extends @Nullable Object> {
         void look(StateMachine state) {
             if (ahead.isEmpty() && result instanceof Result.Created) {
                 for (Key queue : absolute) {
+                    if (listsAhead && foreign == null) {
+                        int position = ahead.size();
+                        foreign = state.foreignChild(queue)
+                                .map(name -> CommitFailedException.foreignEntry(position, queues.get(position), name))
+                                .orElse(null);
+                    }
                     // A list of the tickets ahead takes time in proportion to the queue.
                     ahead.add(listsAhead ? state.queue(queue, index) : List.of());
                 }
@@ -357,7 +367,10 @@ abstract class Operation<T extends @Nullable Object> {
                 for (String path : created.paths()) {
                     tickets.add(ticket(tickets.size(), path));
                 }
-                if (!future.complete(List.copyOf(tickets))) {
+                if (foreign != null) {
+                    tickets.forEach(owner::dequeue);
+                    future.completeExceptionally(foreign);
+                } else if (!future.complete(List.copyOf(tickets))) {
                     tickets.forEach(owner::dequeue);
                 }
             } else if (result instanceof Result.LimitExceeded exceeded) {

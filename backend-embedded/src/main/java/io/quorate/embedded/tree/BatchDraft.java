@@ -9,8 +9,13 @@ import org.jspecify.annotations.Nullable;
  * Drafts the operations of a {@link Request.Batch}. Each sees the effects of those before it.
  *
  * @param client what the client has proven to be
+ * @param revisions the revisions that the batch has stated so far
  */
-record BatchDraft(Draft draft, List<AccessList.Identity> client) {
+record BatchDraft(Draft draft, List<AccessList.Identity> client, StatedRevisions revisions) {
+
+    BatchDraft(Draft draft, List<AccessList.Identity> client) {
+        this(draft, client, new StatedRevisions());
+    }
 
     /** Drafts all operations; returns why the first one fails that does, or {@code null}. */
     @Nullable
@@ -33,7 +38,7 @@ record BatchDraft(Draft draft, List<AccessList.Identity> client) {
         if (op instanceof TreeOp.Update update) {
             Result failure = check(position, node, AccessList.WRITE, node, update.version());
             NodeChange.Updated change = new NodeChange.Updated(path, Znode.data(update.value()));
-            return failure != null ? failure : draft.update(position, change, Op.ANY_REVISION);
+            return failure != null ? failure : draft.update(position, revisions.extractFrom(change), Op.ANY_REVISION);
         } else if (op instanceof TreeOp.Delete delete) {
             PendingNode parent = draft.pending.node(Paths.parent(path));
             Result failure = check(position, parent, AccessList.DELETE, node, delete.version());
@@ -83,7 +88,7 @@ record BatchDraft(Draft draft, List<AccessList.Identity> client) {
         if (guard == null || node == null) {
             return new Result.Failed(Result.Reason.NO_SUCH_KEY, position);
         }
-        return version == TreeOp.ANY_VERSION || version == node.version
+        return version == TreeOp.ANY_VERSION || (version == node.version && revisions.matchNext(node))
                 ? null
                 : new Result.Failed(Result.Reason.UNEXPECTED_REVISION, position);
     }

@@ -279,6 +279,23 @@ public final class StateMachine {
         return places;
     }
 
+    /**
+     * Returns the name of a child of a queue that may stand for a holder that {@link #queue} does not list, such as the
+     * lock node of another program. The names of the recipes' notes begin with a tilde.
+     */
+    public Optional<String> foreignChild(Key queue) {
+        Znode node = tree.find(queue.toString());
+        for (Znode child = node == null ? null : node.firstChild(); child != null; child = child.next) {
+            boolean known = place(queue, child) != null
+                    || child.name.startsWith("~")
+                    || (!child.isEphemeral() && TicketName.isReserved(child.name));
+            if (!known) {
+                return Optional.of(child.name);
+            }
+        }
+        return Optional.empty();
+    }
+
     /** Returns the first ticket in the queue of another one, which may have left; empty if that is no ticket. */
     public Optional<QueueEntry> firstBeside(Key ticket) {
         if (!TicketName.isReserved(ticket.name())) {

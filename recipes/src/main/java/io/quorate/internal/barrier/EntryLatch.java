@@ -28,6 +28,9 @@ import java.util.concurrent.CompletableFuture;
 /** A latch that has an entry for each part that was counted down. */
 public final class EntryLatch implements DistributedLatch {
 
+    /** The number of times that a reset starts again because the key above the parts still has children. */
+    private static final int MAX_REFUSALS = 100;
+
     private final Client client;
     private final String name;
     private final Key root;
@@ -173,14 +176,16 @@ public final class EntryLatch implements DistributedLatch {
     }
 
     private CompletableFuture<Void> resetting() {
-        return client.sessions().call(this::reset);
+        return client.sessions().call(session -> reset(session, 0));
     }
 
     /**
      * Deletes all parts and the key above them with one commit, which fails if there are other parts by then. Clients that use too many names can
      * create more parts than fit into one commit; it takes several then.
+     *
+     * @param refusals the number of commits so far that found children which the listing did not show
      */
-    private CompletableFuture<Void> reset(Session session) {
+    private CompletableFuture<Void> reset(Session session, int refusals) {
         return session.list(root, Listing.Content.KEYS, Read.LATEST).thenCompose(listing -> {
             if (!listing.parentExists()) {
                 return CompletableFuture.completedFuture(null);
@@ -192,17 +197,24 @@ public final class EntryLatch implements DistributedLatch {
                 removal.delete(root);
             }
             return session.commit(removal.build())
-                    .thenCompose(done ->
-                            counted.size() > MAX_PARTS ? reset(session) : CompletableFuture.<Void>completedFuture(null))
-                    .exceptionallyCompose(failure -> isOvertaken(Failures.of(failure))
-                            ? reset(session)
-                            : CompletableFuture.failedFuture(failure));
+                    .thenCompose(done -> counted.size() > MAX_PARTS
+                            ? reset(session, 0)
+                            : CompletableFuture.<Void>completedFuture(null))
+                    .exceptionallyCompose(failure -> resetAgain(session, Failures.of(failure), refusals));
         });
     }
 
-    /** Returns whether other clients have removed or added parts in the meantime. */
-    private static boolean isOvertaken(QuorateException failure) {
-        return Reason.NO_SUCH_KEY.isReasonOf(failure) || Reason.HAS_CHILDREN.isReasonOf(failure);
+    /**
+     * Tries again if other clients have removed or added parts in the meantime. Another program can create a node that
+     * no listing shows, so the attempts after an addition are limited.
+     */
+    private CompletableFuture<Void> resetAgain(Session session, QuorateException failure, int refusals) {
+        if (Reason.NO_SUCH_KEY.isReasonOf(failure)) {
+            return reset(session, refusals);
+        }
+        return Reason.HAS_CHILDREN.isReasonOf(failure) && refusals < MAX_REFUSALS
+                ? reset(session, refusals + 1)
+                : CompletableFuture.failedFuture(failure);
     }
 
     @Override
