@@ -5,7 +5,7 @@ import io.quorate.spi.testing.BackendFixture;
 /**
  * Runs a contract suite with clients of both kinds on one embedded ensemble: its own ones, and those that come over the ZooKeeper port.
  *
- * <p>All suites can run on it. The gate runs a few, to save time.
+ * <p>The first client of each test is an in-process one. The gate runs a few suites; {@link AllMixedContracts} runs all.
  */
 interface OnMixedClients extends BackendFixture.Factory {
 

@@ -10,6 +10,7 @@ import io.quorate.embedded.zab.MemberList;
 import io.quorate.embedded.zab.RoleName;
 import io.quorate.embedded.zab.Roster;
 import io.quorate.embedded.zab.StorageCompletion;
+import io.quorate.embedded.zab.ZabConfig;
 import io.quorate.embedded.zab.ZabPeer;
 import java.util.List;
 import java.util.Optional;
@@ -169,6 +170,11 @@ public final class Member {
     /** Returns the members according to the state that it has applied. */
     public MemberList members() {
         return members;
+    }
+
+    /** Returns whether all members can read {@linkplain ZabConfig#LONG_PATHS long paths}. */
+    public boolean allowsLongPaths() {
+        return format >= ZabConfig.LONG_PATHS || settings.zab().raisesFormatOnDemand();
     }
 
     /** Returns the format that all members know, as far as this one has applied that. */

@@ -1,6 +1,5 @@
 package io.quorate.embedded.tree;
 
-import io.quorate.Key;
 import io.quorate.Op;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -60,8 +59,7 @@ record BatchDraft(Draft draft, List<AccessList.Identity> client, StatedRevisions
             return new Result.Failed(Result.Reason.KEY_EXISTS, position);
         }
         int bytes = Paths.utf8Length(path);
-        boolean longName = Paths.utf8Length(Paths.name(path)) > Key.MAX_SEGMENT_BYTES;
-        if (longName || bytes > TreeOp.MAX_PATH_BYTES || !Paths.isWalkable(path)) {
+        if (bytes > TreeOp.MAX_PATH_BYTES || !Paths.isWalkable(path)) {
             return new Result.LimitExceeded(Limit.KEY_BYTES, position, TreeOp.MAX_PATH_BYTES, bytes);
         }
         NodeChange.Created created = new NodeChange.Created(

@@ -1,6 +1,7 @@
 package io.quorate.embedded.tree;
 
 import io.quorate.Key;
+import java.util.Arrays;
 
 /**
  * Handles paths of nodes as strings, in the canonical form of a {@link Key}: with a leading slash.
@@ -50,7 +51,7 @@ final class Paths {
         return bytes;
     }
 
-    /** Returns whether the path has 1 to {@link Key#MAX_DEPTH} segments, none of them empty or too long. */
+    /** Returns whether the path has 1 to {@link TreeOp#MAX_DEPTH} segments, none of them empty. */
     static boolean isWalkable(String path) {
         if (path.length() < 2 || path.charAt(0) != '/') {
             return false;
@@ -60,7 +61,7 @@ final class Paths {
         while (true) {
             int slash = path.indexOf('/', start);
             int end = slash < 0 ? path.length() : slash;
-            if (end == start || end - start > Key.MAX_SEGMENT_BYTES || ++depth > TreeOp.MAX_DEPTH) {
+            if (end == start || ++depth > TreeOp.MAX_DEPTH) {
                 return false;
             }
             if (slash < 0) {
@@ -83,7 +84,16 @@ final class Paths {
     static boolean mayBeKey(String path) {
         int end = 1 + RESERVED.length();
         boolean reserved = path.startsWith(RESERVED, 1) && (path.length() == end || path.charAt(end) == '/');
-        return !reserved && utf8Length(path) <= Key.MAX_BYTES && depth(path) <= Key.MAX_DEPTH;
+        return !reserved && !exceeds(path, Key.MAX_BYTES) && depth(path) <= Key.MAX_DEPTH;
+    }
+
+    /** Returns whether a path has more than the given bytes, or a name that is too long for a {@link Key}. */
+    static boolean exceeds(String path, int maxBytes) {
+        int bytes = utf8Length(path);
+        if (bytes <= Key.MAX_SEGMENT_BYTES || bytes > maxBytes) {
+            return bytes > maxBytes;
+        }
+        return Arrays.stream(path.split("/")).anyMatch(name -> utf8Length(name) > Key.MAX_SEGMENT_BYTES);
     }
 
     /** Formats a sequence counter as the end of a name: ten characters with leading zeros, including the sign. */

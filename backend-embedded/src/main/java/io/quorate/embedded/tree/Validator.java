@@ -26,8 +26,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Validator {
 
-    /** The number of deletions after which a reaping ends. Their paths must fit a transaction. */
+    /** The number of deletions after which a reaping ends. */
     private static final int MAX_REAPED = 2_000;
+
+    /** The bytes of paths after which a reaping ends. One more node with all its parents still fits the transaction. */
+    private static final int MAX_REAPED_BYTES = 1 << 20;
 
     private final StateMachine state;
     private final TreeLimits configured;
@@ -355,9 +358,15 @@ public final class Validator {
 
     private Verdict judgeReap(Request.Reap reap, long index, long nowMillis) {
         Draft draft = new Draft(pending, limits, index, null);
+        long bytes = 0;
         for (String path : reap.paths()) {
-            if (draft.changes.size() < MAX_REAPED && pending.node(path) != null && isReapable(path, nowMillis)) {
+            int before = draft.changes.size();
+            if (before >= MAX_REAPED || bytes >= MAX_REAPED_BYTES) {
+                break;
+            }
+            if (pending.node(path) != null && isReapable(path, nowMillis)) {
                 reap(path, draft);
+                bytes += (long) (draft.changes.size() - before) * Paths.utf8Length(path);
             }
         }
         if (draft.changes.isEmpty()) {

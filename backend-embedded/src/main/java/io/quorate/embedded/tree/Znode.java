@@ -34,6 +34,10 @@ final class Znode {
     final @Nullable Znode parent;
     final String name;
     final long pathHash;
+
+    /** The characters of the path; 0 for the root. {@link TreeOp#MAX_PATH_BYTES} fits into 16 bits. */
+    private final char pathLength;
+
     NodeKind kind;
 
     /** The value in its first {@link #dataLength} bytes. {@link #setData} overwrites it, so no other object may keep it. */
@@ -79,6 +83,7 @@ final class Znode {
         this.parent = parent;
         this.name = name;
         this.kind = kind;
+        this.pathLength = (char) (parent == null ? 0 : parent.pathLength + 1 + name.length());
         this.pathHash = parent == null ? 0 : Digest.text(parent.pathHash, name);
     }
 
@@ -144,7 +149,7 @@ final class Znode {
         if (parent == null) {
             return Paths.ROOT;
         }
-        int length = pathLength();
+        int length = pathLength;
         char[] path = new char[length];
         for (Znode node = this; node.parent != null; node = node.parent) {
             length -= node.name.length();
@@ -155,7 +160,7 @@ final class Znode {
     }
 
     int sizeInBytes() {
-        return sizeInBytes(kind, isEphemeral() ? pathLength() : 0, name.length(), dataLength(), access);
+        return sizeInBytes(kind, pathLength, name.length(), dataLength(), access);
     }
 
     static int sizeInBytes(NodeKind kind, String path, byte @Nullable [] data, AccessList access) {
@@ -168,18 +173,14 @@ final class Znode {
         return value == null ? null : value.toByteArray();
     }
 
-    /** Returns the estimated heap of a node. The path length counts only for a node that a session owns. */
+    /**
+     * Returns the estimated heap of a node. The path length counts for a node that a session owns. It also counts if it
+     * is long, because a snapshot repeats the whole path for each node.
+     */
     private static int sizeInBytes(NodeKind kind, int pathLength, int nameLength, int dataLength, AccessList access) {
         int owned = kind == NodeKind.EPHEMERAL ? OWNED_BYTES + pathLength : 0;
-        return OVERHEAD_BYTES + owned + nameLength + dataLength + access.sizeInBytes();
-    }
-
-    private int pathLength() {
-        int length = 0;
-        for (Znode node = this; node.parent != null; node = node.parent) {
-            length += 1 + node.name.length();
-        }
-        return length;
+        int longPath = owned == 0 && pathLength > TreeOp.MAX_SHORT_PATH_BYTES ? pathLength - nameLength : 0;
+        return OVERHEAD_BYTES + owned + longPath + nameLength + dataLength + access.sizeInBytes();
     }
 
     /** Uses the access list of the parent or of the previous sibling if it is equal. It mostly is, and one list takes less memory than many. */

@@ -33,6 +33,9 @@ public interface Event {
      */
     record ChangeMembers(long ticket, MemberChange change) implements Event {}
 
+    /** The next proposals need the newest format, see {@link ZabConfig#raisesFormatOnDemand}. */
+    record NeedFormat() implements Event {}
+
     /** If this member leads, it should hand over to its most recent follower. */
     record HandOver() implements Event {}
 

@@ -410,6 +410,15 @@ final class Leading extends Role {
         considerCommit();
     }
 
+    @Override
+    void needFormat() {
+        if (takesProposals()
+                && peer.config.raisesFormatOnDemand()
+                && log.roster().format() < peer.config.format()) {
+            log.append(RecordType.FORMAT, Roster.payloadOf(peer.config.format()), null);
+        }
+    }
+
     /** Hands over first if this member is to be removed. The next leader gets the request again. */
     @Override
     void changeMembers(Event.ChangeMembers e) {

@@ -48,6 +48,8 @@ sealed class Role permits Looking, Following, Leading {
 
     void changeMembers(Event.ChangeMembers e) {}
 
+    void needFormat() {}
+
     void handOver() {}
 
     void onSnapshotTaken(Event.SnapshotTaken e) {}

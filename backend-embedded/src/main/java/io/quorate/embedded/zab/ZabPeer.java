@@ -168,6 +168,8 @@ public final class ZabPeer {
             if (standsAside && role.name == RoleName.FOLLOWING) {
                 look(0);
             }
+        } else if (event instanceof Event.NeedFormat) {
+            role.needFormat();
         } else if (event instanceof Event.HandOver) {
             role.handOver();
         } else if (event instanceof Event.ChangeMembers e) {

@@ -382,6 +382,9 @@ final class Client {
             // A server whose disk is full does not answer at all.
             exchange.answer = output -> ErrorCode.SYSTEM_ERROR;
         }
+        if (exchange.answer == null && serving.isPresent() && !serving.get().allowsLongPaths()) {
+            exchange.answer = write.refusalOfLongPath();
+        }
         if (exchange.answer == null) {
             submit(write.ops(), result -> {
                 if (clients.faults().breaks(session, Interference.Message.WRITE_REPLY)) {

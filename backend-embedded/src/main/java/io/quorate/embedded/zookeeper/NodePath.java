@@ -1,6 +1,5 @@
 package io.quorate.embedded.zookeeper;
 
-import io.quorate.Key;
 import io.quorate.embedded.tree.TreeOp;
 import java.nio.charset.StandardCharsets;
 
@@ -12,7 +11,7 @@ final class NodePath {
 
     private NodePath() {}
 
-    /** Returns whether a path keeps ZooKeeper's grammar and the sizes that keys may have. */
+    /** Returns whether a path keeps ZooKeeper's grammar and the limits of its length and depth. */
     static boolean isValid(String path) {
         if (path.equals("/")) {
             return true;
@@ -36,7 +35,6 @@ final class NodePath {
         return !segment.isEmpty()
                 && !segment.equals(".")
                 && !segment.equals("..")
-                && segment.getBytes(StandardCharsets.UTF_8).length <= Key.MAX_SEGMENT_BYTES
                 && segment.chars().allMatch(NodePath::isAllowed);
     }
 

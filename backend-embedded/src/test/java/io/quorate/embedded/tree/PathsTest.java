@@ -68,7 +68,7 @@ class PathsTest {
 
     @Test
     void pathWithEmptyOrTooManySegmentsIsInvalid() {
-        String[] paths = {"", "/", "a", "//", "/a/", "/a//b", "/" + "s".repeat(256), "/a".repeat(65)};
+        String[] paths = {"", "/", "a", "//", "/a/", "/a//b", "/a".repeat(65)};
         for (String path : paths) {
             assertThat(Paths.isWalkable(path)).as(path).isFalse();
         }
