@@ -14,6 +14,7 @@ import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,6 +25,7 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -81,6 +83,22 @@ final class LongNamesTest {
                             .withMode(CreateMode.PERSISTENT_SEQUENTIAL)
                             .forPath(longest.substring(0, longest.length() - 5)))
                     .isInstanceOf(KeeperException.BadArgumentsException.class);
+        }
+    }
+
+    @Test
+    void longNameSurvivesARestartOfTheEnsemble(@TempDir Path directory) throws Exception {
+        String path = "/" + "n".repeat(4_000);
+        for (int start = 0; start < 2; start++) {
+            try (EmbeddedEnsemble ensemble =
+                            EmbeddedEnsemble.durable(directory, 3).start();
+                    ZooKeeperPort port = ensemble.openZooKeeperPort();
+                    CuratorFramework curator = curator(port)) {
+                if (start == 0) {
+                    curator.create().forPath(path, new byte[] {7});
+                }
+                assertThat(curator.getData().forPath(path)).containsExactly(7);
+            }
         }
     }
 
