@@ -1,15 +1,17 @@
 package io.quorate.embedded.transport;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The connections whose handshake is in progress. Their number is limited.
  *
- * <p>Each has a total time limit, regardless of the bytes that it sends. If there are too many, the oldest is closed:
- * an honest member needs only milliseconds, so the oldest connections are the suspicious ones. Thread-safe.
+ * <p>Each has a total time limit, regardless of the bytes that it sends. If there are too many, the address that has
+ * most of them loses its oldest one: an honest member needs only milliseconds. Thread-safe.
  */
 final class PendingHandshakes {
 
@@ -23,16 +25,25 @@ final class PendingHandshakes {
         this.max = max;
     }
 
-    void add(Socket socket, long now) {
+    /** Adds a connection, and returns whether another one was closed for it. */
+    boolean add(Socket socket, long now) {
         since.put(socket, now);
         if (closed) {
             closeIfPending(socket);
         }
+        boolean crowded = false;
         while (since.size() > max) {
-            since.entrySet().stream()
+            crowded = true;
+            Crowding.suspects(List.copyOf(since.entrySet()), each -> origin(each.getKey())).stream()
                     .min(Map.Entry.comparingByValue())
                     .ifPresent(oldest -> closeIfPending(oldest.getKey()));
         }
+        return crowded;
+    }
+
+    private static String origin(Socket socket) {
+        InetAddress address = socket.getInetAddress();
+        return address == null ? "" : Crowding.origin(address.getHostAddress());
     }
 
     private void closeIfPending(Socket socket) {

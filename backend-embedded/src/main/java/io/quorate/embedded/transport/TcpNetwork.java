@@ -272,13 +272,21 @@ public final class TcpNetwork implements Network, Closeable {
         boolean taken = false;
         try {
             if (!closed && rate.allows(socket.getInetAddress(), settings.now())) {
-                pending.add(socket, settings.now());
+                if (pending.add(socket, settings.now())) {
+                    warn(
+                            "member {} closed a connection: {}",
+                            "the limit is " + TcpSettings.MAX_HANDSHAKES + " handshakes at a time");
+                }
                 threads.startBounded("handshake", 2 * TcpSettings.MAX_HANDSHAKES, () -> greet(socket));
                 taken = true;
+            } else if (!closed) {
+                warn(
+                        "member {} refused a connection: {}",
+                        socket.getInetAddress().getHostAddress() + " is over the limit of new connections a second");
             }
         } catch (IllegalStateException e) {
             // Too many handshakes are in progress, or the system has no thread left.
-            log.debug("member {} refuses a connection: {}", settings.member(), e.getMessage());
+            warn("member {} refused a connection: {}", e);
         } finally {
             if (!taken) {
                 refuse(socket);
@@ -389,11 +397,15 @@ public final class TcpNetwork implements Network, Closeable {
 
     /** Logs a warning that other clients can cause, at most once in ten seconds. */
     private void warn(String format, Throwable e) {
+        warn(format, String.valueOf(e.getMessage()));
+    }
+
+    private void warn(String format, String reason) {
         long last = lastWarning.get();
         if (settings.now() - last > TimeUnit.SECONDS.toNanos(10) && lastWarning.compareAndSet(last, settings.now())) {
-            log.warn(format + " ({} connections refused so far)", settings.member(), e.getMessage(), refused.get());
+            log.warn(format + " ({} connections refused so far)", settings.member(), reason, refused.get());
         } else {
-            log.debug(format, settings.member(), e.getMessage());
+            log.debug(format, settings.member(), reason);
         }
     }
 

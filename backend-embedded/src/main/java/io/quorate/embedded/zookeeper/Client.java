@@ -114,6 +114,10 @@ final class Client {
         return socket.address();
     }
 
+    boolean isSilent() {
+        return socket.isSilent();
+    }
+
     // ---- the end
 
     /** Ends the connection without a message. The session lives on until it expires. */

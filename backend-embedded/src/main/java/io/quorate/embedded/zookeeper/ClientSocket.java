@@ -77,6 +77,11 @@ final class ClientSocket {
         return address;
     }
 
+    /** Returns whether the client has not begun its TLS handshake. */
+    boolean isSilent() {
+        return tls != null && tls.isSilent();
+    }
+
     boolean isOpen() {
         return channel.isOpen();
     }

@@ -49,7 +49,7 @@ final class MemberClients implements Serving.Observer {
         this.settings = settings;
         this.id = id;
         this.faults = faults;
-        this.newcomers = new Newcomers<>(limits);
+        this.newcomers = new Newcomers<>(limits, Client::isSilent);
     }
 
     ServedEnsemble ensemble() {

@@ -1,5 +1,6 @@
 package io.quorate.embedded.zookeeper;
 
+import io.quorate.embedded.transport.Crowding;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -8,12 +9,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The connections that have sent no request yet. Their time and their number are limited.
  *
  * <p>With TLS, each of them may cost a signature, and only a client with a trusted certificate gets as far as a request. So an address is refused
- * for a while if many of its connections end before.
+ * for a while if many of its connections send something and end before.
  *
  * @param <C> a connection
  */
@@ -23,7 +25,7 @@ final class Newcomers<C> {
      * The limits of a port.
      *
      * @param silence the time until the first request
-     * @param connections the number of newcomers; the oldest one leaves if there are more
+     * @param connections the number of newcomers; if there are more, one of the address with the most leaves
      * @param failures how many connections of one address may end without a request at once, and half as many each second
      */
     record Limits(Duration silence, int connections, int failures) {}
@@ -31,47 +33,53 @@ final class Newcomers<C> {
     /** Only processes of the same machine connect. Thousands may come at once. */
     static final Limits LOOPBACK = new Limits(Duration.ofMinutes(1), Integer.MAX_VALUE, Integer.MAX_VALUE);
 
-    static final Limits TLS = new Limits(Duration.ofSeconds(10), 500, 200);
+    /** Returns the limits of a port with TLS. Strangers may take a quarter of its memory. */
+    static Limits withTls(long memoryBytes) {
+        return new Limits(Duration.ofSeconds(10), (int) Math.min(500, memoryBytes / 4 / TlsChannel.HEAP_BYTES), 200);
+    }
 
     /** How often to call {@link #expire}. */
     static final Duration SWEEP = Duration.ofSeconds(1);
 
-    /** The parts of an IPv6 address that count, because one customer usually owns the rest. */
-    private static final int IPV6_PARTS = 4;
-
     private record Arrival(String origin, long nanos) {}
 
     private final Limits limits;
+    private final Predicate<C> isSilent;
     private final Map<C, Arrival> arrivals = new LinkedHashMap<>();
     private final Map<String, Integer> failures = new HashMap<>();
 
-    Newcomers(Limits limits) {
+    /** Creates an empty set. {@code isSilent} tells whether a connection has sent no byte yet. */
+    Newcomers(Limits limits, Predicate<C> isSilent) {
         this.limits = limits;
+        this.isSilent = isSilent;
     }
 
-    private static String origin(String address) {
-        int end = -1;
-        for (int part = 0; part < IPV6_PARTS; part++) {
-            end = address.indexOf(':', end + 1);
-        }
-        return end < 0 ? address : address.substring(0, end);
+    Limits limits() {
+        return limits;
     }
 
     /** Returns whether an address may connect. */
     boolean admits(String address) {
-        return failures.getOrDefault(origin(address), 0) < limits.failures();
+        return failures.getOrDefault(Crowding.origin(address), 0) < limits.failures();
     }
 
     /** Adds a connection, and returns the one that has to end for it, if any. */
     Optional<C> add(C connection, String address, long now) {
-        arrivals.put(connection, new Arrival(origin(address), now));
+        arrivals.put(connection, new Arrival(Crowding.origin(address), now));
         if (arrivals.size() <= limits.connections()) {
             return Optional.empty();
         }
+        List<Map.Entry<C, Arrival>> suspects = Crowding.suspects(
+                List.copyOf(arrivals.entrySet()), each -> each.getValue().origin());
+        // The younger half may not have had the time to send anything.
+        C leaving = suspects.subList(0, suspects.size() / 2).stream()
+                .map(Map.Entry::getKey)
+                .filter(isSilent)
+                .findFirst()
+                .orElse(suspects.get(0).getKey());
         // It leaves without a failure: thousands of honest clients of one machine may come at once.
-        C oldest = arrivals.keySet().iterator().next();
-        arrivals.remove(oldest);
-        return Optional.of(oldest);
+        arrivals.remove(leaving);
+        return Optional.of(leaving);
     }
 
     /** Removes a connection that has sent a request. */
@@ -82,7 +90,7 @@ final class Newcomers<C> {
     /** Removes a connection that has ended. */
     void remove(C connection) {
         Arrival arrival = arrivals.remove(connection);
-        if (arrival != null && limits.failures() < Integer.MAX_VALUE) {
+        if (arrival != null && limits.failures() < Integer.MAX_VALUE && !isSilent.test(connection)) {
             failures.merge(arrival.origin(), 1, Integer::sum);
         }
     }

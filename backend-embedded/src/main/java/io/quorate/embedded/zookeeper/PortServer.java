@@ -131,8 +131,14 @@ public final class PortServer implements AutoCloseable {
         try {
             channel.configureBlocking(false);
             channel.bind(address, BACKLOG);
-            MemberClients clients =
-                    new MemberClients(ensemble, settings, id, faults, tls == null ? Newcomers.LOOPBACK : Newcomers.TLS);
+            MemberClients clients = new MemberClients(
+                    ensemble,
+                    settings,
+                    id,
+                    faults,
+                    tls == null
+                            ? Newcomers.LOOPBACK
+                            : Newcomers.withTls(Runtime.getRuntime().maxMemory() / 8));
             SelectionKey unused = channel.register(selector, SelectionKey.OP_ACCEPT, clients);
             members.add(clients);
             addresses.add((InetSocketAddress) channel.getLocalAddress());

@@ -17,10 +17,14 @@ import javax.net.ssl.SSLPeerUnverifiedException;
  */
 final class TlsChannel {
 
+    /** The estimated heap of a channel: two buffers of a packet each, and the engine. */
+    static final int HEAP_BYTES = 48 << 10;
+
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
     private final SocketChannel channel;
     private final SSLEngine engine;
+    private volatile boolean silent = true;
 
     // Confined to the port's thread.
     private final ByteBuffer received;
@@ -44,6 +48,11 @@ final class TlsChannel {
         return certificate.getSubjectX500Principal().getName();
     }
 
+    /** Returns whether no byte has arrived yet. Any thread may call this. */
+    boolean isSilent() {
+        return silent;
+    }
+
     // ---- the port's thread
 
     /**
@@ -55,6 +64,9 @@ final class TlsChannel {
     int read(ByteBuffer target) throws IOException {
         int before = target.position();
         int count = channel.read(received);
+        if (silent && count > 0) {
+            silent = false;
+        }
         received.flip();
         try {
             while (advance(target)) {

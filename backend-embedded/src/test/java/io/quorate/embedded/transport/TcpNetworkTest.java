@@ -7,6 +7,7 @@ import io.quorate.embedded.zab.LogPoint;
 import io.quorate.embedded.zab.Message;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
@@ -435,5 +436,27 @@ class TcpNetworkTest {
         assertThat(pending.remove(fourth)).isTrue();
         assertThat(pending.remove(third)).isTrue();
         assertThat(third.isClosed()).isFalse();
+    }
+
+    @Test
+    void floodFromOneAddressKeepsTheHandshakeOfAnother() throws IOException {
+        PendingHandshakes pending = new PendingHandshakes(TcpSettings.MAX_HANDSHAKES);
+        try (Socket member = socketFrom("10.0.0.1")) {
+            assertThat(pending.add(member, 0)).isFalse();
+            for (int i = 1; i <= 600; i++) {
+                assertThat(pending.add(socketFrom("2001:db8::" + i), i)).isEqualTo(i >= TcpSettings.MAX_HANDSHAKES);
+            }
+            assertThat(member.isClosed()).isFalse();
+        }
+    }
+
+    private static Socket socketFrom(String literal) throws IOException {
+        InetAddress address = InetAddress.getByName(literal);
+        return new Socket() {
+            @Override
+            public InetAddress getInetAddress() {
+                return address;
+            }
+        };
     }
 }

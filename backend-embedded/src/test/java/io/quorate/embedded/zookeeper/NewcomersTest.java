@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.embedded.zookeeper.Newcomers.Limits;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class NewcomersTest {
 
     private static final long SECOND = 1_000_000_000;
 
-    private final Newcomers<Integer> newcomers = new Newcomers<>(new Limits(Duration.ofSeconds(5), 3, 4));
+    private final Newcomers<Integer> newcomers =
+            new Newcomers<>(new Limits(Duration.ofSeconds(5), 3, 4), connection -> false);
 
     @Test
     void silentConnectionExpires() {
@@ -56,5 +59,19 @@ final class NewcomersTest {
             newcomers.remove(i);
         }
         assertThat(newcomers.admits("10.0.0.1")).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10.0.0.2, true", "10.0.0.2, false", "10.0.0.1, true"})
+    void floodDoesNotPushOutAHandshake(String attacker, boolean silent) {
+        Newcomers<Integer> crowded = new Newcomers<>(Newcomers.withTls(32 << 20), each -> silent && each != 0);
+        assertThat(crowded.add(0, "10.0.0.1", 0)).isEmpty();
+        for (int i = 1; i <= 600; i++) {
+            assertThat(crowded.add(i, attacker, i).orElse(-1)).isNotZero();
+        }
+        assertThat(crowded.expire(60 * SECOND))
+                .hasSize(crowded.limits().connections())
+                .allSatisfy(crowded::remove);
+        assertThat(crowded.admits("10.0.0.1")).isTrue();
     }
 }
