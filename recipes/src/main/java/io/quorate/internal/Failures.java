@@ -1,8 +1,11 @@
 package io.quorate.internal;
 
+import io.quorate.Commit;
 import io.quorate.CommitFailedException.Reason;
+import io.quorate.CommitResult;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.QuorateException;
+import io.quorate.spi.Session;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
@@ -32,6 +35,18 @@ public final class Failures {
     /** Returns a handler for failures of a commit, which takes another step if the commit {@linkplain #isOutdated was outdated}. */
     public static <T> Function<Throwable, CompletableFuture<T>> ifOutdated(Supplier<CompletableFuture<T>> next) {
         return failure -> isOutdated(cause(failure)) ? next.get() : CompletableFuture.failedFuture(failure);
+    }
+
+    /**
+     * Sends a commit from a callback, where an exception would reach no caller. If the session refuses the commit at once, for example because
+     * a value is too large, the future fails.
+     */
+    public static CompletableFuture<CommitResult> commit(Session session, Commit commit) {
+        try {
+            return session.commit(commit);
+        } catch (QuorateException e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     /** Returns the failure without the wrapper that dependent stages add. */

@@ -72,6 +72,8 @@ public final class LiveSession {
     /** Begins to watch the setting of a queue, which the caller joins next. */
     void watchSetting(Key queue, QueueSetting setting) {
         line(queue).watchSetting(setting);
+        // The watch must also end if the backend refuses the ticket at once.
+        sweepLater();
     }
 
     /** Takes note of tickets that were seen to share their turn, ahead of a place that is taken there right after. */
@@ -119,11 +121,6 @@ public final class LiveSession {
 
     private WaitingLine line(Key queue) {
         WaitingLine line = lines.remove(queue);
-        if (line != null && line.hasFailed() && line.isIdle()) {
-            // The cause, such as a lack of rights, may be gone.
-            line.close();
-            line = null;
-        }
         if (line == null) {
             line = new WaitingLine(session, queue);
         }

@@ -192,10 +192,12 @@ public final class Ownership implements LockLease {
      * @param owner the name to keep in it
      */
     public CompletableFuture<CommitResult> share(Bytes owner) {
-        return session.commit(Commit.builder()
-                .guard(guard())
-                .update(ticket.key(), TicketNote.sharing(owner))
-                .build());
+        return Failures.commit(
+                session,
+                Commit.builder()
+                        .guard(guard())
+                        .update(ticket.key(), TicketNote.sharing(owner))
+                        .build());
     }
 
     @Override

@@ -102,8 +102,11 @@ final class QueueTracker {
         /** The known state of the other tickets has changed. */
         void othersChanged();
 
-        /** No further report follows. */
-        void ended(QuorateException cause);
+        /** The session would not notice the deletion of this ticket of its own, because the watch on it has ended or was refused. */
+        void ownUnwatched(Ticket ticket, QuorateException cause);
+
+        /** The session would not notice when the tickets ahead leave. */
+        void cannotWait(QuorateException cause);
 
         /** Returns whether the session still accepts requests. */
         boolean isOpen();
@@ -459,6 +462,9 @@ final class QueueTracker {
             reading = false;
             if (listing == null) {
                 outdated = true;
+                if (Failures.of(failure) instanceof AccessDeniedException denied) {
+                    listener.cannotWait(denied);
+                }
                 Retry.later(session, listener::othersChanged);
                 return;
             }
@@ -527,7 +533,7 @@ final class QueueTracker {
 
         private final QueueEntry entry;
         private final long number = ++watches;
-        private @Nullable Watch watch;
+        private @Nullable Subscription watch;
         private boolean wasThere;
 
         TicketWatch(QueueEntry entry) {
@@ -536,13 +542,13 @@ final class QueueTracker {
 
         void open() {
             if (watch == null) {
-                watch = session.watch(entry.key(), Watch.Scope.ENTRY, this);
+                watch = Watches.open(session, entry.key(), Watch.Scope.ENTRY, this);
             }
         }
 
         void close() {
             forget();
-            Watch current = watch;
+            Subscription current = watch;
             if (current != null) {
                 current.close();
             }
@@ -587,7 +593,10 @@ final class QueueTracker {
         @Override
         public void onEnd(QuorateException cause) {
             forget();
-            if (cause instanceof AccessDeniedException && !own.contains(entry)) {
+            Ticket ticket = own.get(entry);
+            if (ticket != null) {
+                listener.ownUnwatched(ticket, cause);
+            } else if (cause instanceof AccessDeniedException) {
                 // The names are enough to wait, and every client that may join the queue may read them.
                 if (!unreadable) {
                     log.warn(
@@ -599,7 +608,7 @@ final class QueueTracker {
                 unreadable = true;
                 listener.othersChanged();
             } else {
-                listener.ended(cause);
+                listener.cannotWait(cause);
             }
         }
     }
@@ -615,14 +624,14 @@ final class QueueTracker {
 
         private final long number = ++watches;
         private boolean isComplete;
-        private @Nullable Watch watch;
+        private @Nullable Subscription watch;
 
         void open() {
-            watch = session.watch(queue, Watch.Scope.QUEUE, this);
+            watch = Watches.open(session, queue, Watch.Scope.QUEUE, this);
         }
 
         void close() {
-            Watch current = watch;
+            Subscription current = watch;
             if (current != null) {
                 current.close();
             }
@@ -654,7 +663,8 @@ final class QueueTracker {
 
         @Override
         public void onEnd(QuorateException cause) {
-            listener.ended(cause);
+            closeWhole();
+            listener.cannotWait(cause);
         }
     }
 }

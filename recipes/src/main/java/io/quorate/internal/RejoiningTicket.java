@@ -132,13 +132,13 @@ public final class RejoiningTicket {
         session = on;
         ticket = got;
         written = sent;
-        lastFailure = null;
         try {
             watch = on.watch(got.key(), Watch.Scope.ENTRY, new Presence(got));
         } catch (QuorateException e) {
-            lost(got);
+            ended(got, e);
             return;
         }
+        lastFailure = null;
         write();
         onJoined.run();
     }
@@ -157,7 +157,7 @@ public final class RejoiningTicket {
         }
         writing = true;
         Bytes sent = value;
-        on.commit(Commit.builder().update(current.key(), sent).build())
+        Failures.commit(on, Commit.builder().update(current.key(), sent).build())
                 .whenComplete((result, failure) -> flow.execute(() -> {
                     writing = false;
                     if (!current.equals(ticket)) {
@@ -210,7 +210,7 @@ public final class RejoiningTicket {
             lost(watched);
             return;
         }
-        // The client may not read its own entry. Another one would share its fate.
+        // The backend refuses to watch the entry. It would refuse that for another one as well, so pause first.
         ticket = null;
         on.dequeue(watched);
         failed(cause);

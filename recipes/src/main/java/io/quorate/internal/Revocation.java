@@ -3,6 +3,8 @@ package io.quorate.internal;
 import io.quorate.Bytes;
 import io.quorate.Entry;
 import io.quorate.Key;
+import io.quorate.QuorateException;
+import io.quorate.SessionClosedException;
 import io.quorate.Subscription;
 import io.quorate.lock.LockLease;
 import io.quorate.spi.Session;
@@ -10,11 +12,13 @@ import io.quorate.spi.Ticket;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
 import io.quorate.spi.WatchListener;
+import io.quorate.spi.internal.EscapingLogger;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * A request to let go, as it is kept beside the tickets of a queue: one entry per queue, which the next request overwrites, and which goes with
@@ -27,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * @param reason why
  */
 public record Revocation(long upTo, String requestedBy, String reason) {
+
+    private static final Logger log = EscapingLogger.of(Revocation.class);
 
     /** The entry's name in the queue; no ticket has one like it. */
     private static final String SEGMENT = "~revocation";
@@ -61,7 +67,8 @@ public record Revocation(long upTo, String requestedBy, String reason) {
         private final Ticket ticket;
         private final Executor executor;
         private final Consumer<LockLease.RevocationRequest> callback;
-        private @Nullable Watch watch;
+        private @Nullable Subscription watch;
+        private boolean hasWarned;
         private volatile boolean closed;
 
         Listening(Session session, Ticket ticket, Executor executor, Consumer<LockLease.RevocationRequest> callback) {
@@ -74,7 +81,7 @@ public record Revocation(long upTo, String requestedBy, String reason) {
         /** Begins to watch. On the lane. */
         void open() {
             if (!closed) {
-                watch = session.watch(key(ticket.queue()), Watch.Scope.ENTRY, this);
+                watch = Watches.open(session, key(ticket.queue()), Watch.Scope.ENTRY, this);
             }
         }
 
@@ -89,6 +96,22 @@ public record Revocation(long upTo, String requestedBy, String reason) {
                     tell(put.entry());
                 }
             }
+        }
+
+        /** Watches again after a refusal. The entry keeps the latest request, so it arrives later. */
+        @Override
+        public void onEnd(QuorateException cause) {
+            if (closed || session.state().isTerminal() || cause instanceof SessionClosedException) {
+                return;
+            }
+            if (!hasWarned) {
+                hasWarned = true;
+                log.warn(
+                        "The holder of {} cannot watch for revocation requests, and keeps trying: {}",
+                        ticket.queue(),
+                        cause.getMessage());
+            }
+            Retry.later(session, this::open);
         }
 
         private void tell(Entry entry) {
@@ -110,7 +133,7 @@ public record Revocation(long upTo, String requestedBy, String reason) {
             closed = true;
             try {
                 session.scheduler().execute(() -> {
-                    Watch current = watch;
+                    Subscription current = watch;
                     if (current != null) {
                         current.close();
                     }

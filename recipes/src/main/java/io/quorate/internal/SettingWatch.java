@@ -1,9 +1,12 @@
 package io.quorate.internal;
 
 import io.quorate.AccessDeniedException;
+import io.quorate.BackendUnavailableException.Reason;
 import io.quorate.Commit;
 import io.quorate.Entry;
 import io.quorate.QuorateException;
+import io.quorate.Subscription;
+import io.quorate.TooLargeException;
 import io.quorate.spi.Session;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
@@ -16,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * An entry beside a queue on which its rule depends, watched by a session for as long as it has places there.
  *
  * <p>If the entry is missing, the session creates it. If several sessions try, one succeeds, and the others see its value. A session that may
- * neither read nor create the entry gets an error. Confined to the session's lane.
+ * not watch or create the entry, for lack of rights or at a limit, gets an error. Confined to the session's lane.
  */
 final class SettingWatch implements WatchListener {
 
@@ -24,8 +27,9 @@ final class SettingWatch implements WatchListener {
     private final QueueSetting place;
     private final Runnable onChange;
     private final Consumer<QuorateException> whenUnknowable;
-    private final Watch watch;
+    private final Subscription watch;
     private @Nullable Entry entry;
+    private @Nullable QuorateException failure;
     private boolean isCreating;
     private boolean isClosed;
 
@@ -33,19 +37,25 @@ final class SettingWatch implements WatchListener {
      * Begins to watch.
      *
      * @param onChange runs when the setting is known or has changed
-     * @param whenUnknowable runs when no setting will be known, because the session has ended or must not read it
+     * @param whenUnknowable runs when no setting will be known, because the session has ended or the backend refuses
      */
     SettingWatch(Session session, QueueSetting place, Runnable onChange, Consumer<QuorateException> whenUnknowable) {
         this.session = session;
         this.place = place;
         this.onChange = onChange;
         this.whenUnknowable = whenUnknowable;
-        this.watch = session.watch(place.key(), Watch.Scope.ENTRY, this);
+        this.watch = Watches.open(session, place.key(), Watch.Scope.ENTRY, this);
     }
 
     /** Returns the setting, if it is known. */
     Optional<Entry> current() {
         return Optional.ofNullable(entry);
+    }
+
+    /** Returns why no setting will be known; {@code null} as long as one may be. */
+    @Nullable
+    QuorateException failure() {
+        return failure;
     }
 
     void close() {
@@ -67,7 +77,11 @@ final class SettingWatch implements WatchListener {
 
     @Override
     public void onEnd(QuorateException cause) {
-        whenUnknowable.accept(cause);
+        if (!isClosed) {
+            failure = cause;
+            close();
+            whenUnknowable.accept(cause);
+        }
     }
 
     private void create() {
@@ -77,14 +91,25 @@ final class SettingWatch implements WatchListener {
         isCreating = true;
         // The watch reports the entry, whichever session creates it. Try again after a failure, since no ticket is
         // granted until then.
-        session.commit(Commit.builder().create(place.key(), place.initial()).build())
-                .whenComplete((done, failure) -> {
+        Failures.commit(
+                        session,
+                        Commit.builder().create(place.key(), place.initial()).build())
+                .whenComplete((done, refusal) -> {
                     isCreating = false;
-                    if (failure != null && Failures.of(failure) instanceof AccessDeniedException denied) {
-                        whenUnknowable.accept(denied);
-                    } else if (failure != null) {
-                        Retry.later(session, this::create);
+                    if (refusal != null) {
+                        notCreated(Failures.of(refusal));
                     }
                 });
+    }
+
+    private void notCreated(QuorateException cause) {
+        boolean lasts = cause instanceof AccessDeniedException
+                || cause instanceof TooLargeException
+                || Reason.STORAGE_FULL.isReasonOf(cause);
+        if (lasts && entry == null) {
+            onEnd(cause);
+        } else {
+            Retry.later(session, this::create);
+        }
     }
 }

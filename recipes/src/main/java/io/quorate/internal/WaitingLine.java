@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A turn becomes a grant only while the session is connected, the ticket was seen over the present connection, and the proven deadline lies
  * ahead. Then the ticket exists, and no other client can have the turn.
  *
+ * <p>The line keeps no ticket that it cannot follow. If the backend refuses or ends a watch, the waiters that depend on it fail and give their tickets
+ * back, and a holder loses its lease. Later places try again.
+ *
  * <p>Confined to the session's lane.
  */
 final class WaitingLine implements QueueTracker.Listener {
@@ -68,7 +71,10 @@ final class WaitingLine implements QueueTracker.Listener {
     private boolean idleSinceLastLook;
     private @Nullable SettingWatch setting;
 
-    /** Why nothing is granted any more; {@code null} as long as something may be. */
+    /** Whether the last watch on an own ticket has failed. A grant then waits for its watch, so that an attempt fails instead of a lease. */
+    private boolean watchesBeforeGrant;
+
+    /** Why the session has ended; {@code null} while it lives. */
     private @Nullable QuorateException end;
 
     WaitingLine(Session session, Key queue) {
@@ -78,8 +84,8 @@ final class WaitingLine implements QueueTracker.Listener {
 
     /** Begins to watch the setting on which the rule of the queue depends. Later requests are sent behind this one. */
     void watchSetting(QueueSetting place) {
-        if (setting == null) {
-            setting = new SettingWatch(session, place, this::settingChanged, this::ended);
+        if (setting == null || setting.failure() != null) {
+            setting = new SettingWatch(session, place, this::settingChanged, this::cannotWait);
         }
     }
 
@@ -203,6 +209,7 @@ final class WaitingLine implements QueueTracker.Listener {
 
     @Override
     public void ownSeen(Ticket ticket) {
+        watchesBeforeGrant = false;
         Ownership ownership = owned.get(ticket.place());
         if (ownership != null) {
             ownership.verified();
@@ -236,11 +243,6 @@ final class WaitingLine implements QueueTracker.Listener {
         }
     }
 
-    /** Returns whether a watch of the line has ended, so that it grants nothing any more. */
-    boolean hasFailed() {
-        return end != null;
-    }
-
     @Override
     public int held() {
         return owned.size();
@@ -252,13 +254,44 @@ final class WaitingLine implements QueueTracker.Listener {
     }
 
     @Override
-    public void ended(QuorateException cause) {
-        end = cause;
-        if (!session.state().isTerminal()) {
-            // The session lives on, and its tickets would keep all others waiting.
-            waiting.values().forEach(place -> session.dequeue(place.ticket()));
+    public void ownUnwatched(Ticket ticket, QuorateException cause) {
+        if (endsWithSession(cause)) {
+            return;
         }
-        failAll(cause);
+        watchesBeforeGrant = true;
+        Ownership ownership = owned.get(ticket.place());
+        if (ownership != null) {
+            ownership.lose(LossCause.WATCH_FAILED);
+        }
+        Waiter place = waiting.get(ticket.revision());
+        if (place != null) {
+            refuse(place, cause);
+            judge();
+        }
+    }
+
+    @Override
+    public void cannotWait(QuorateException cause) {
+        if (endsWithSession(cause)) {
+            return;
+        }
+        // The session lives on, and its tickets would keep all others waiting.
+        List<Waiter> all = List.copyOf(waiting.values());
+        all.forEach(place -> giveBack(place.ticket()));
+        fail(all, cause);
+        judge();
+    }
+
+    /** Ends all waits if a watch has ended together with the session, and returns whether it has. */
+    private boolean endsWithSession(QuorateException cause) {
+        boolean ends = session.state().isTerminal()
+                || cause instanceof SessionClosedException
+                || cause instanceof SessionExpiredException;
+        if (ends) {
+            end = cause;
+            failAll(cause);
+        }
+        return ends;
     }
 
     /**
@@ -273,14 +306,14 @@ final class WaitingLine implements QueueTracker.Listener {
             return;
         }
         place.ticket = ticket;
-        QuorateException ending = end;
+        QuorateException ending = end == null && setting != null ? setting.failure() : end;
         if (ending != null) {
             session.dequeue(ticket);
             place.end();
             place.failed(ending);
             return;
         }
-        place.seen = fresh && session.state() == SessionState.CONNECTED;
+        place.seen = fresh && !watchesBeforeGrant && session.state() == SessionState.CONNECTED;
         waiting.put(ticket.revision(), place);
         tracker.arrived(ticket, listed);
         boolean told = place.isEnded() || isToldHowItStands(place, listed);
@@ -451,7 +484,11 @@ final class WaitingLine implements QueueTracker.Listener {
     private void failAll(QuorateException cause) {
         List<Waiter> all = List.copyOf(waiting.values());
         waiting.clear();
-        for (Waiter place : all) {
+        fail(all, cause);
+    }
+
+    private static void fail(List<Waiter> places, QuorateException cause) {
+        for (Waiter place : places) {
             if (place.end()) {
                 place.failed(cause);
             }

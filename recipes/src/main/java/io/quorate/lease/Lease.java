@@ -103,6 +103,8 @@ public interface Lease {
         SESSION_CLOSED("the session was closed"),
         /** Another client or an operator deleted the entry that stands for the ownership. */
         ENTRY_DELETED("another client or an operator deleted its entry"),
+        /** The backend refused or ended the watch on the entry. The holder would not have noticed an eviction, so the client gave the entry back. */
+        WATCH_FAILED("the backend refused to watch its entry"),
         /** The holder gave it back. */
         RELEASED("it was released");
 

@@ -1,5 +1,6 @@
 package io.quorate.spi;
 
+import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.CommitFailedException;
@@ -184,6 +185,8 @@ public interface Session extends AutoCloseable {
      *
      * @param key any key that need not exist; not {@link Key#ROOT} for {@link Watch.Scope#QUEUE} and {@link Watch.Scope#ENTRY}
      * @param listener called on the event lane
+     * @throws BackendUnavailableException if the backend has a limit of watches, and that is reached. An {@link Watch.Scope#ENTRY} watch on a
+     *     ticket of this session does not count towards that limit, because a holder needs it to notice an eviction
      * @throws SessionExpiredException if the session has expired
      * @throws SessionClosedException if the session has been closed
      */

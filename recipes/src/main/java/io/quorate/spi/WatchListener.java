@@ -1,6 +1,7 @@
 package io.quorate.spi;
 
 import io.quorate.AccessDeniedException;
+import io.quorate.BackendUnavailableException;
 import io.quorate.QuorateException;
 import io.quorate.SessionClosedException;
 import io.quorate.SessionExpiredException;
@@ -21,7 +22,8 @@ public interface WatchListener {
      * Reports that no batch will follow, because the session ended or the watch can never be served again. Called at most
      * once, and not when the watch was closed by its user.
      *
-     * @param cause {@link SessionExpiredException}, {@link SessionClosedException}, {@link AccessDeniedException}
+     * @param cause {@link SessionExpiredException}, {@link SessionClosedException}, {@link AccessDeniedException},
+     *     or {@link BackendUnavailableException} if the backend has refused a request of the watch
      */
     default void onEnd(QuorateException cause) {}
 }

@@ -2,6 +2,7 @@ package io.quorate.embedded.session;
 
 import io.quorate.BackendUnavailableException;
 import io.quorate.embedded.member.HeapBudget;
+import io.quorate.embedded.tree.TreeLimits;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -15,6 +16,9 @@ final class Admission {
     static final int MAX_SESSIONS = 10_000;
     static final int MAX_WATCHES_PER_SESSION = 10_000;
     static final int MAX_WATCHES = 500_000;
+
+    /** Twice the tickets that a session may own, because the watch on a ticket ends a moment after the ticket. */
+    static final int MAX_TICKET_WATCHES_PER_SESSION = 2 * TreeLimits.DEFAULT.ephemerals();
 
     /** A number that is taken from a limited stock and given back. */
     static final class Stock {
@@ -59,6 +63,10 @@ final class Admission {
         private final Stock ownOperations =
                 new Stock("operations of a session may be in flight", MAX_OPERATIONS_PER_SESSION);
         private final Stock ownWatches = new Stock("watches of a session may be open", MAX_WATCHES_PER_SESSION);
+
+        /** The watches on the session's own tickets. The limits of the state bound their number in the process. */
+        final Stock ticketWatches =
+                new Stock("watches of a session on its own tickets may be open", MAX_TICKET_WATCHES_PER_SESSION);
 
         /**
          * Admits an operation.

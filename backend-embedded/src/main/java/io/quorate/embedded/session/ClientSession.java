@@ -30,6 +30,7 @@ import io.quorate.spi.Watch;
 import io.quorate.spi.WatchListener;
 import io.quorate.spi.internal.EscapingLogger;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -220,9 +221,16 @@ public final class ClientSession implements Session {
         if (isOver()) {
             throw over();
         }
-        share.admitWatch();
+        watch.admit();
         frontEnd.submit(lane, () -> core.add(watch));
         return watch;
+    }
+
+    /** Returns whether a key is that of a ticket of this session. The id of a ticket begins with the number of its session. */
+    boolean isOwnTicket(Key key) {
+        return TicketName.parse(key.name())
+                .filter(name -> HexFormat.fromHexDigitsToLong(name.id(), 0, 2 * Long.BYTES) == id.value())
+                .isPresent();
     }
 
     // ---- the end

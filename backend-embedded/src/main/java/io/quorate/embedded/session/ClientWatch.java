@@ -23,11 +23,32 @@ final class ClientWatch implements Watch {
     private final WatchListener listener;
     private final AtomicBoolean closed = new AtomicBoolean();
 
+    /** Whether a holder needs this watch to notice an eviction. Other watches must not use up its room. */
+    private final boolean isOnOwnTicket;
+
     ClientWatch(ClientSession session, Key key, Place place, WatchListener listener) {
         this.session = session;
         this.key = key;
         this.place = place;
         this.listener = listener;
+        this.isOnOwnTicket = place.scope() == Watch.Scope.ENTRY && session.isOwnTicket(key);
+    }
+
+    /** Counts the watch towards its limit, or throws if that is reached. */
+    void admit() {
+        if (isOnOwnTicket) {
+            session.share.ticketWatches.take(1);
+        } else {
+            session.share.admitWatch();
+        }
+    }
+
+    private void release() {
+        if (isOnOwnTicket) {
+            session.share.ticketWatches.giveBack(1);
+        } else {
+            session.share.releaseWatch();
+        }
     }
 
     boolean isClosed() {
@@ -47,7 +68,7 @@ final class ClientWatch implements Watch {
     @Override
     public void close() {
         if (closed.compareAndSet(false, true)) {
-            session.share.releaseWatch();
+            release();
             session.frontEnd.submit(session.lane, () -> session.core.link.watches.remove(this));
         }
     }
@@ -69,7 +90,7 @@ final class ClientWatch implements Watch {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
-        session.share.releaseWatch();
+        release();
         try {
             listener.onEnd(cause);
         } catch (Throwable e) {

@@ -9,6 +9,7 @@ import io.quorate.Commit;
 import io.quorate.Entry;
 import io.quorate.Guard;
 import io.quorate.Key;
+import io.quorate.OutcomeUnknownException;
 import io.quorate.QuorateException;
 import io.quorate.SessionClosedException;
 import io.quorate.SessionExpiredException;
@@ -90,6 +91,10 @@ final class Party implements Arrival, Feed.Listener {
     private @Nullable Ticket ticket;
     private @Nullable BarrierState state;
     private @Nullable QuorateException obstacle;
+
+    /** Whether the backend refuses to watch the queue, because it is at a limit. */
+    private boolean isWatchRefused;
+
     private Subscription quiet = () -> {};
     private long batches;
     private boolean isCommitting;
@@ -240,6 +245,7 @@ final class Party implements Arrival, Feed.Listener {
     @Override
     public void onBatch(WatchBatch batch) {
         obstacle = null;
+        isWatchRefused = false;
         backoff.reset();
         batches++;
         state = projection.apply(batch);
@@ -249,6 +255,10 @@ final class Party implements Arrival, Feed.Listener {
     @Override
     public void onUnavailable(QuorateException cause) {
         obstacle = cause;
+        isWatchRefused = BackendUnavailableException.Reason.OVERLOADED.isReasonOf(cause);
+        if (late != null) {
+            act();
+        }
     }
 
     @Override
@@ -267,6 +277,10 @@ final class Party implements Arrival, Feed.Listener {
         }
         if (mine == null) {
             join();
+        } else if (late != null && isWatchRefused) {
+            // Without the state of the queue, this party cannot give up with a certain outcome.
+            end(new OutcomeUnknownException(
+                    "the time for " + barrier + " is over, and the round may be broken: " + whoIsMissing(), obstacle));
         } else if (now != null
                 && on != null
                 && (isCurrent(now, mine) || !mine.owner().equals(on.id()))) {

@@ -1,5 +1,6 @@
 package io.quorate.internal.breaker;
 
+import io.quorate.BackendUnavailableException;
 import io.quorate.Commit;
 import io.quorate.Entry;
 import io.quorate.Key;
@@ -8,6 +9,7 @@ import io.quorate.QuorateException;
 import io.quorate.Subscription;
 import io.quorate.breaker.CircuitBreakerOptions;
 import io.quorate.internal.Delays;
+import io.quorate.internal.Failures;
 import io.quorate.internal.StripedRandom;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
@@ -55,6 +57,7 @@ final class Participation {
     private boolean ended;
     private boolean committing;
     private boolean publishing;
+    private boolean hasWarned;
 
     /** The epoch in which the calls fail too often; -1 if they do not. */
     private long overEpoch = -1;
@@ -135,8 +138,11 @@ final class Participation {
                 }
             });
         } catch (QuorateException e) {
-            // The session has ended, and its listener will report that.
-            log.debug("Circuit breaker '{}' cannot be watched: {}", name, e.getMessage());
+            // The next tick tries again. A session that has ended reports that itself.
+            if (!hasWarned && e instanceof BackendUnavailableException) {
+                hasWarned = true;
+                log.warn("Circuit breaker '{}' decides alone until it gets a watch: {}", name, e.getMessage());
+            }
         }
     }
 
@@ -199,6 +205,17 @@ final class Participation {
             if (!changing) {
                 publish();
             }
+        }
+        if (inStep) {
+            removeLeftovers();
+        }
+    }
+
+    /** Removes entries of this instance that it has given up, but whose removal the backend has refused. */
+    private void removeLeftovers() {
+        permits.removeLeftovers();
+        if (!options().enabled() && entries.window(windowKey) != null) {
+            commit(Commit.builder().delete(windowKey).build(), result -> {});
         }
     }
 
@@ -352,7 +369,7 @@ final class Participation {
     /** Commits. After a failure, the next batch or tick tries again if the change still makes sense. */
     void commit(Commit commit, Consumer<@Nullable Throwable> onEnd) {
         long judgedRevision = entries.revision();
-        session.commit(commit)
+        Failures.commit(session, commit)
                 .whenComplete((done, failure) -> circuit.locked(() -> {
                     onEnd.accept(failure);
                     if (failure != null) {

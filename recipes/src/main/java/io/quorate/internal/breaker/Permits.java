@@ -237,6 +237,16 @@ final class Permits {
                 entry -> participation.commit(Commit.builder().delete(entry).build(), failure -> {}));
     }
 
+    /** Removes the permits that this instance has given back and that still exist. */
+    void removeLeftovers() {
+        List<Entry> leftovers = entries.permits().values().stream()
+                .map(BreakerEntries.Permit::entry)
+                .filter(entry -> participation.owns(entry) && !held.containsKey(entry.key()))
+                .toList();
+        leftovers.forEach(
+                entry -> participation.commit(Commit.builder().delete(entry).build(), failure -> {}));
+    }
+
     /** Returns all permits of this instance, because the round is over. */
     void giveAllBack() {
         wanted = false;

@@ -1,11 +1,14 @@
 package io.quorate.internal.config;
 
 import io.quorate.Commit;
+import io.quorate.CommitFailedException;
 import io.quorate.CommitResult;
 import io.quorate.Entry;
 import io.quorate.Guard;
 import io.quorate.Key;
 import io.quorate.Op;
+import io.quorate.internal.Failures;
+import io.quorate.internal.Retry;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
@@ -25,14 +28,18 @@ import org.slf4j.Logger;
  * Removes the remains of large publishes: slots that are neither current nor being filled, and archives without a record.
  *
  * <p>It reads the head first and the markers of running publishes last, and each commit requires that the head has not changed. So it never
- * removes a slot that has become current in the meantime. After a failure, the next large publish removes the rest.
+ * removes a slot that has become current in the meantime. It starts again after a refusal at a limit, or a conflict. After another failure, the next large publish removes the rest.
  */
 final class Clearing {
 
     private static final Logger log = EscapingLogger.of(Clearing.class);
 
+    /** Two clearings of the same remains can make each other fail, and so can a publish. */
+    private static final int MAX_ATTEMPTS = 5;
+
     private final Session session;
     private final ConfigKeys keys;
+    private int attempts;
 
     Clearing(Session session, ConfigKeys keys) {
         this.session = session;
@@ -40,16 +47,24 @@ final class Clearing {
     }
 
     void begin() {
-        session.snapshot(keys.root())
-                .thenCompose(snapshot -> {
-                    ConfigTree tree = ConfigTree.of(keys.root(), snapshot.entries());
-                    return tree.rootEntry() == null ? nothing() : clear(tree, tree.rootEntry());
-                })
-                .whenComplete((done, failure) -> {
-                    if (failure != null) {
-                        log.debug("The remains of large publishes below {} could not be removed", keys.root(), failure);
-                    }
-                });
+        attempts++;
+        Retry.untilServed(session, this::attempt).whenComplete((done, failure) -> {
+            if (failure == null) {
+                return;
+            }
+            if (Failures.of(failure) instanceof CommitFailedException && attempts < MAX_ATTEMPTS) {
+                begin();
+            } else {
+                log.debug("The remains of large publishes below {} could not be removed", keys.root(), failure);
+            }
+        });
+    }
+
+    private CompletableFuture<@Nullable CommitResult> attempt() {
+        return session.snapshot(keys.root()).thenCompose(snapshot -> {
+            ConfigTree tree = ConfigTree.of(keys.root(), snapshot.entries());
+            return tree.rootEntry() == null ? nothing() : clear(tree, tree.rootEntry());
+        });
     }
 
     private CompletableFuture<@Nullable CommitResult> clear(ConfigTree tree, Entry head) {

@@ -12,6 +12,7 @@ import io.quorate.config.ConfigEntries;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.internal.Failures;
+import io.quorate.internal.Retry;
 import io.quorate.spi.Capabilities;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Publishes one update: reads the configuration, computes the new one, and commits it on the condition that nothing has changed. Otherwise it
@@ -105,7 +107,7 @@ final class Publish {
                 !fits || draft.outdated().stream().anyMatch(key -> PublicationRecord.isArchived(key.name()));
         return published
                 .whenComplete((publication, failure) -> {
-                    if (leavesArchives) {
+                    if (leavesArchives && failure == null) {
                         new Clearing(session, keys).begin();
                     }
                 })
@@ -117,14 +119,16 @@ final class Publish {
             Session session, Commit commit, Key recordKey, Head head) {
         CompletableFuture<CommitResult> result = session.commit(commit);
         CompletableFuture<Optional<Entry>> record = session.get(recordKey, Read.ANY);
-        return result.thenCombine(
-                record,
-                (committed, entry) -> new ConfigPublisher.Publication(
+        Supplier<CompletableFuture<Optional<Entry>>> again = () -> session.get(recordKey, Read.ANY);
+        // The failure of the read must not become that of a publish that has happened.
+        return result.thenCompose(committed -> record.exceptionallyCompose(refusal -> Retry.untilServed(session, again))
+                .exceptionally(failure -> Optional.empty())
+                .thenApply(entry -> new ConfigPublisher.Publication(
                         committed.revision(),
                         head.number(),
                         head.author(),
                         head.comment(),
-                        entry.map(Entry::createdAt).orElse(Instant.EPOCH)));
+                        entry.map(Entry::createdAt).orElse(Instant.EPOCH))));
     }
 
     static Op headChange(ConfigTree tree, Head head) {

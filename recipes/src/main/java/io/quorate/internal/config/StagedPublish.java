@@ -9,6 +9,7 @@ import io.quorate.Key;
 import io.quorate.Op;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.internal.Failures;
+import io.quorate.internal.Retry;
 import io.quorate.spi.Session;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -67,7 +68,10 @@ final class StagedPublish {
         }
         return filled.thenCompose(done -> makeCurrent(id, marker)).whenComplete((published, failure) -> {
             if (failure != null) {
-                session.commit(Commit.builder().delete(marker).build());
+                // The marker protects the slot, so it goes first.
+                Commit removal = Commit.builder().delete(marker).build();
+                Retry.untilServed(session, () -> session.commit(removal))
+                        .whenComplete((removed, refusal) -> new Clearing(session, keys).begin());
             }
         });
     }

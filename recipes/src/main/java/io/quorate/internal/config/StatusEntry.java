@@ -2,6 +2,7 @@ package io.quorate.internal.config;
 
 import static io.quorate.spi.internal.Printable.printable;
 
+import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.CommitFailedException;
@@ -12,6 +13,7 @@ import io.quorate.SessionId;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigSnapshot;
 import io.quorate.internal.Failures;
+import io.quorate.internal.Retry;
 import io.quorate.spi.Session;
 import io.quorate.spi.internal.EscapingLogger;
 import java.util.Arrays;
@@ -40,6 +42,7 @@ final class StatusEntry {
     private @Nullable Bytes written;
     private boolean exists;
     private boolean writing;
+    private boolean pausing;
     private boolean closed;
 
     StatusEntry(Key parent, String watcherId, Executor lane) {
@@ -55,7 +58,7 @@ final class StatusEntry {
             exists = false;
             written = null;
             writing = false;
-            write();
+            resume();
         }
     }
 
@@ -80,7 +83,8 @@ final class StatusEntry {
         closed = true;
         Session current = session;
         if (exists && current != null && !current.state().isTerminal()) {
-            current.commit(Commit.builder().delete(key(current)).build());
+            Commit removal = Commit.builder().delete(key(current)).build();
+            Retry.untilServed(current, () -> current.commit(removal));
         }
     }
 
@@ -100,7 +104,7 @@ final class StatusEntry {
     private void write() {
         Session current = session;
         Bytes value = wanted;
-        if (closed || writing || current == null || value == null || Objects.equals(value, written)) {
+        if (closed || writing || pausing || current == null || value == null || Objects.equals(value, written)) {
             return;
         }
         Key key = key(current);
@@ -111,16 +115,16 @@ final class StatusEntry {
             commit.createOwned(key, value);
         }
         writing = true;
-        current.commit(commit.build())
+        Failures.commit(current, commit.build())
                 .whenComplete((result, failure) -> lane.execute(() -> {
                     if (current == session) {
                         writing = false;
-                        wrote(value, failure);
+                        wrote(current, value, failure);
                     }
                 }));
     }
 
-    private void wrote(Bytes value, @Nullable Throwable failure) {
+    private void wrote(Session on, Bytes value, @Nullable Throwable failure) {
         if (failure == null) {
             exists = true;
             written = value;
@@ -136,9 +140,18 @@ final class StatusEntry {
             // Another client has deleted the entry, or a reply was lost. The other operation will succeed.
             exists = CommitFailedException.Reason.KEY_EXISTS.isReasonOf(cause);
             write();
+        } else if (cause instanceof BackendUnavailableException) {
+            // Without its status, a publisher would take this instance for absent or outdated.
+            pausing = true;
+            Retry.later(on, () -> lane.execute(this::resume));
         } else {
             log.debug("The status of a configuration was not published; the next change tries again", cause);
         }
+    }
+
+    private void resume() {
+        pausing = false;
+        write();
     }
 
     private Key key(Session current) {

@@ -44,6 +44,9 @@ final class JobTurn implements BodyRun {
      */
     private static final Duration CLAIM_GRACE = Duration.ofSeconds(2);
 
+    /** How long a turn waits for the entry of the job. An instance that cannot watch the entry must leave the runs to the others. */
+    private static final Duration ENTRY_GRACE = Duration.ofSeconds(2);
+
     private final Job job;
     private final Term term;
     private final Executor callbacks;
@@ -118,7 +121,10 @@ final class JobTurn implements BodyRun {
             }
         } else if (term.shouldStop()) {
             finish(null);
-        } else if (job.entry().isKnown()) {
+        } else if (!job.entry().isKnown()) {
+            timer.set(ENTRY_GRACE, () -> finish(null));
+        } else {
+            timer.close();
             isBusy = true;
             isClaiming = true;
             hasToLookAgain = false;

@@ -300,25 +300,41 @@ final class TaskTaker {
         Commit commit = TaskStore.replacing(free, taken).guard(by.guard()).build();
         // Sent together with the commit. The payload never changes.
         CompletableFuture<Optional<Bytes>> payload = payload(by.session(), free);
-        by.session()
-                .commit(commit)
+        Failures.commit(by.session(), commit)
                 .whenComplete((result, failure) -> flow.execute(() -> {
                     if (result == null) {
                         refused(by, taken, request, Failures.of(failure));
                     } else {
-                        payload.thenAccept(
-                                found -> flow.execute(() -> taken(by, taken, result.revision(), found, request)));
+                        payload.whenComplete((found, unread) -> flow.execute(() -> {
+                            if (found == null) {
+                                unread(by, taken, request, Failures.of(unread));
+                            } else {
+                                taken(by, taken, result.revision(), found, request);
+                            }
+                        }));
                     }
                 }));
     }
 
-    /** Reads the payload of a task; empty if that is not possible. */
+    /** Reads the payload of a task; empty if an operator has deleted it. */
     private CompletableFuture<Optional<Bytes>> payload(Session session, StoredTask task) {
         return task.payload().isPresent()
                 ? CompletableFuture.completedFuture(task.payload())
                 : session.get(store.keys().payload(task.id()), Read.SYNCED)
-                        .handle((found, failure) ->
-                                found == null ? Optional.empty() : found.flatMap(Entry::optionalValue));
+                        .thenApply(found -> found.flatMap(Entry::optionalValue));
+    }
+
+    /** Gives back a task whose payload the backend did not send. The task is not at fault, so this delivery does not count. */
+    private void unread(ConsumerPlace by, StoredTask task, Request request, QuorateException cause) {
+        HeldTask held = held(by, task, 0, Bytes.EMPTY);
+        by.add(held);
+        held.withdraw();
+        if (by.ownership().isHeld()) {
+            request.fail(cause);
+            serve();
+        } else {
+            repeat(request);
+        }
     }
 
     private void taken(ConsumerPlace by, StoredTask task, long token, Optional<Bytes> payload, Request request) {

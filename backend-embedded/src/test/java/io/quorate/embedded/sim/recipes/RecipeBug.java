@@ -158,7 +158,7 @@ enum RecipeBug {
             "if (ended) { giveBack(on, tickets == null ? null : tickets.get(0));",
             "if (ended) { giveBack(on, null);"),
     /** Data that changes while a member joins is not written. */
-    EARLY_UPDATE_IS_LOST(Source.REJOINING, "lost(got); return; } write();", "lost(got); return; }"),
+    EARLY_UPDATE_IS_LOST(Source.REJOINING, "lastFailure = null; write();", "lastFailure = null;"),
     /** A group keeps its old members when a new session reads it again. */
     GROUP_KEEPS_FORMER_MEMBERS(Source.TICKETS, "created.clear(); revisions.clear(); tickets.clear();", ""),
     /** Members are not in order. */

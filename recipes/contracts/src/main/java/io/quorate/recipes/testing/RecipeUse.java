@@ -1,0 +1,312 @@
+package io.quorate.recipes.testing;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.quorate.Bytes;
+import io.quorate.Quorate;
+import io.quorate.Watcher;
+import io.quorate.breaker.CircuitBreaker;
+import io.quorate.config.ConfigOptions;
+import io.quorate.config.ConfigUpdate;
+import io.quorate.config.ConfigWatcher;
+import io.quorate.discovery.Endpoint;
+import io.quorate.discovery.RegistrationOptions;
+import io.quorate.discovery.ServiceBalancer;
+import io.quorate.discovery.ServiceRegistration;
+import io.quorate.group.Membership;
+import io.quorate.job.JobOptions;
+import io.quorate.job.Schedule;
+import io.quorate.job.ScheduledJob;
+import io.quorate.leader.LeaderElection;
+import io.quorate.leader.LeaderElectionOptions;
+import io.quorate.leader.LeaderLatch;
+import io.quorate.lock.Acquirable;
+import io.quorate.lock.DistributedSemaphore;
+import io.quorate.lock.LockLease;
+import io.quorate.lock.SemaphoreOptions;
+import io.quorate.shard.ShardOptions;
+import io.quorate.shard.ShardOwner;
+import io.quorate.value.ValueCodec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * One complete use of a recipe, from the first call until everything is closed again.
+ *
+ * @param label names the use, and is part of all its keys
+ * @param rival prepares the use, for example by holding the lock
+ * @param call makes the calls. The future fails with the first failure that the recipe reports
+ */
+record RecipeUse(String label, Promise promise, Rival rival, Call call) {
+
+    /** The calls of a client on the recipe of a name. */
+    interface Call extends BiFunction<Quorate, String, CompletableFuture<?>> {}
+
+    /** The preparation by another client. Its result lets that client give way. */
+    interface Rival extends BiFunction<Quorate, String, CompletableFuture<Runnable>> {}
+
+    /** The promise of a use at a limit, beyond a clear failure or a later success. */
+    enum Promise {
+        /** No further one. */
+        NONE,
+        /** It ends once the rival has given way, although the limit is still reached. Its ticket would keep all others waiting. */
+        ENDS_AT_THE_LIMIT,
+        /** It has stored nothing if it fails. */
+        ALL_OR_NOTHING
+    }
+
+    /** A configuration. */
+    record Pool(int size) {}
+
+    private static final Duration PATIENTLY = Duration.ofMinutes(5);
+    private static final int MANY = 10;
+    private static final Rival ALONE = (rival, name) -> completedFuture(() -> {});
+
+    static List<RecipeUse> all() {
+        return List.of(
+                waiting("lock", Quorate::lock, Quorate::lock),
+                waiting(
+                        "reader",
+                        RecipeUse::writeLock,
+                        (client, name) -> client.readWriteLock(name).readLock()),
+                waiting("writer", (client, name) -> client.readWriteLock(name).readLock(), RecipeUse::writeLock),
+                waiting("semaphore", Quorate::semaphore, Quorate::semaphore),
+                waiting("multi", RecipeUse::multiLock, RecipeUse::multiLock),
+                new RecipeUse("crowd", Promise.NONE, RecipeUse::takeAllPermits, (c, name) -> use(crowd(c, name))),
+                alone("new-semaphore", (client, name) -> use(client.semaphore(name))),
+                alone("try", RecipeUse::tryLock),
+                alone("downgrade", RecipeUse::downgrade),
+                new RecipeUse("latch", Promise.NONE, RecipeUse::lead, RecipeUse::awaitLeadership),
+                new RecipeUse("election", Promise.NONE, RecipeUse::lead, RecipeUse::runElection),
+                new RecipeUse("config", Promise.NONE, after(RecipeUse::publish), RecipeUse::readConfig),
+                write("publish", RecipeUse::publish),
+                write("staged", RecipeUse::publishMany),
+                alone("breaker", RecipeUse::overrideBreaker),
+                alone("job", RecipeUse::runJob),
+                alone("shards", RecipeUse::serveShards),
+                alone("group", RecipeUse::joinGroup),
+                alone("service", RecipeUse::discover),
+                write("put", RecipeUse::put),
+                new RecipeUse("take", Promise.NONE, after(RecipeUse::put), RecipeUse::take),
+                new RecipeUse("barrier", Promise.NONE, RecipeUse::meetLater, RecipeUse::meet),
+                alone("countdown", RecipeUse::countDown),
+                write("counter", (client, name) -> client.atomicLong(name).addAndGetAsync(1)),
+                write("value", RecipeUse::appendToValue),
+                alone("ids", (client, name) -> client.idGenerator(name).nextAsync()));
+    }
+
+    private static RecipeUse alone(String label, Call call) {
+        return new RecipeUse(label, Promise.NONE, ALONE, call);
+    }
+
+    private static RecipeUse write(String label, Call call) {
+        return new RecipeUse(label, Promise.ALL_OR_NOTHING, ALONE, call);
+    }
+
+    private static Rival after(Call step) {
+        return (rival, name) -> step.apply(rival, name).thenApply(done -> () -> {});
+    }
+
+    /** Runs the last step after the first, however that ends. */
+    private static <T> CompletableFuture<T> closing(CompletableFuture<T> first, Supplier<CompletableFuture<?>> last) {
+        return first.handle((value, failure) -> last.get())
+                .thenCompose(closed -> closed)
+                .thenCompose(done -> first);
+    }
+
+    private static <T> CompletableFuture<T> await(Watcher<T> watcher, Predicate<T> condition) {
+        return watcher.awaitAsync(condition).whenComplete((state, failure) -> watcher.close());
+    }
+
+    // ---- locks
+
+    private static RecipeUse waiting(
+            String label,
+            BiFunction<Quorate, String, Acquirable<? extends LockLease>> held,
+            BiFunction<Quorate, String, Acquirable<? extends LockLease>> wanted) {
+        Rival hold = (rival, name) -> held.apply(rival, name).acquireAsync().thenApply(lease -> lease::close);
+        Call call = (client, name) -> use(wanted.apply(client, name));
+        return new RecipeUse(label, Promise.ENDS_AT_THE_LIMIT, hold, call);
+    }
+
+    private static CompletableFuture<Void> use(Acquirable<? extends LockLease> lock) {
+        return lock.acquireAsync().thenCompose(LockLease::closeAsync);
+    }
+
+    static Acquirable<? extends LockLease> writeLock(Quorate client, String name) {
+        return client.readWriteLock(name).writeLock();
+    }
+
+    static Acquirable<LockLease> multiLock(Quorate client, String name) {
+        return client.multiLock(List.of(name + "/a", name + "/b"));
+    }
+
+    private static DistributedSemaphore crowd(Quorate client, String name) {
+        return client.semaphore(
+                name, SemaphoreOptions.builder().initialPermits(MANY).build());
+    }
+
+    /** Takes so many permits that a waiter watches the whole queue. */
+    private static CompletableFuture<Runnable> takeAllPermits(Quorate rival, String name) {
+        List<CompletableFuture<LockLease>> leases = IntStream.range(0, MANY)
+                .mapToObj(i -> crowd(rival, name).acquireAsync())
+                .toList();
+        return CompletableFuture.allOf(leases.toArray(CompletableFuture<?>[]::new))
+                .thenApply(all -> () -> leases.forEach(lease -> lease.join().close()));
+    }
+
+    private static CompletableFuture<Void> tryLock(Quorate client, String name) {
+        return client.lock(name)
+                .tryAcquireAsync()
+                .thenCompose(lease -> lease.orElseThrow().closeAsync());
+    }
+
+    private static CompletableFuture<Void> downgrade(Quorate client, String name) {
+        return client.readWriteLock(name)
+                .writeLock()
+                .acquireAsync()
+                .thenCompose(lease -> lease.downgradeAsync())
+                .thenCompose(LockLease::closeAsync);
+    }
+
+    // ---- leaders
+
+    private static CompletableFuture<Runnable> lead(Quorate rival, String name) {
+        LeaderLatch latch = rival.leaderLatch(name);
+        latch.start();
+        return latch.awaitAsync().thenApply(leadership -> latch::closeAsync);
+    }
+
+    private static CompletableFuture<?> awaitLeadership(Quorate client, String name) {
+        LeaderLatch latch = client.leaderLatch(name);
+        latch.start();
+        return closing(latch.awaitAsync(), latch::closeAsync);
+    }
+
+    private static CompletableFuture<Object> runElection(Quorate client, String name) {
+        CompletableFuture<Object> led = new CompletableFuture<>();
+        LeaderElection election = client.leaderElectionAsync(
+                name,
+                leadership -> completedFuture(led.complete(name)),
+                LeaderElectionOptions.builder().build());
+        election.onFailed(led::completeExceptionally);
+        election.start();
+        return closing(led, election::closeAsync);
+    }
+
+    private static CompletableFuture<Object> runJob(Quorate client, String name) {
+        CompletableFuture<Object> ran = new CompletableFuture<>();
+        ScheduledJob job = job(client, name, ran);
+        job.start();
+        return closing(job.runNowAsync().thenCompose(requested -> ran), job::closeAsync);
+    }
+
+    /** Returns a job that runs only on request. */
+    static ScheduledJob job(Quorate client, String name, CompletableFuture<Object> ran) {
+        return client.scheduledJobAsync(
+                name,
+                Schedule.every(Duration.ofDays(1)),
+                run -> completedFuture(ran.complete(name)),
+                JobOptions.builder()
+                        .clock(() -> Instant.parse("2026-01-01T12:00:00Z"))
+                        .build());
+    }
+
+    private static CompletableFuture<Object> serveShards(Quorate client, String name) {
+        List<CompletableFuture<Object>> served = List.of(new CompletableFuture<>(), new CompletableFuture<>());
+        ShardOwner.AsyncBody body = shard -> {
+            CompletableFuture<Object> stopped = new CompletableFuture<>();
+            shard.onStop(() -> stopped.complete(name));
+            served.get(shard.index()).complete(name);
+            return stopped;
+        };
+        ShardOwner owner = client.shardOwnerAsync(
+                name, served.size(), body, ShardOptions.builder().build());
+        owner.start();
+        return closing(served.get(0).thenCompose(first -> served.get(1)), owner::closeAsync);
+    }
+
+    // ---- configurations and breakers
+
+    static CompletableFuture<?> publish(Quorate client, String name) {
+        return client.configPublisher(name).publishAsync(ConfigUpdate.create().set("size", "8"));
+    }
+
+    /** Publishes more than fits into one commit. */
+    private static CompletableFuture<?> publishMany(Quorate client, String name) {
+        Map<String, String> values =
+                IntStream.range(0, 130).boxed().collect(Collectors.toMap(i -> "key" + i, i -> "value"));
+        return client.configPublisher(name).publishAsync(ConfigUpdate.create().setAll(values));
+    }
+
+    private static CompletableFuture<?> readConfig(Quorate client, String name) {
+        ConfigWatcher<Pool> watcher =
+                client.watchConfig(name, ConfigOptions.builder(Pool.class).build());
+        // The status entry is written by the time that a later request is answered.
+        return watcher.first()
+                .thenCompose(first -> client.configPublisher(name).currentAsync())
+                .whenComplete((content, failure) -> watcher.close());
+    }
+
+    private static CompletableFuture<Object> overrideBreaker(Quorate client, String name) {
+        CircuitBreaker breaker = client.circuitBreaker(name);
+        CompletableFuture<Object> changed = new CompletableFuture<>();
+        breaker.onChange(change -> change.override().ifPresent(changed::complete));
+        return breaker.overrideAsync(CircuitBreaker.ManualOverride.forcedOpen("a test", Duration.ofDays(1)))
+                .thenCompose(done -> changed);
+    }
+
+    // ---- groups
+
+    private static CompletableFuture<?> joinGroup(Quorate client, String name) {
+        Bytes data = Bytes.utf8("ready");
+        Membership membership = client.joinGroup(name, data);
+        return closing(await(client.watchGroup(name), group -> !group.members().isEmpty()), membership::closeAsync);
+    }
+
+    private static CompletableFuture<?> discover(Quorate client, String name) {
+        ServiceRegistration registration = client.registerService(
+                name,
+                new Endpoint("localhost", 80),
+                RegistrationOptions.builder().drainTime(Duration.ZERO).build());
+        ServiceBalancer balancer = client.watchService(name);
+        return closing(await(balancer, service -> !service.instances().isEmpty()), registration::closeAsync);
+    }
+
+    // ---- tasks, barriers and values
+
+    /** Puts a task whose payload has an entry of its own. */
+    static CompletableFuture<Void> put(Quorate client, String name) {
+        return client.taskQueue(name).putAsync(Bytes.of(new byte[2000]));
+    }
+
+    private static CompletableFuture<Void> take(Quorate client, String name) {
+        return client.taskQueue(name).takeAsync().thenCompose(task -> closing(task.doneAsync(), task::closeAsync));
+    }
+
+    private static CompletableFuture<Runnable> meetLater(Quorate rival, String name) {
+        return completedFuture(() -> meet(rival, name));
+    }
+
+    private static CompletableFuture<Void> meet(Quorate client, String name) {
+        return client.barrier(name, 2).enterAsync(PATIENTLY).thenCompose(arrival -> arrival.leaveAsync(PATIENTLY));
+    }
+
+    private static CompletableFuture<Void> countDown(Quorate client, String name) {
+        return client.latch(name, 1)
+                .countDownAsync("part")
+                .thenCompose(counted -> client.latch(name, 1).awaitAsync());
+    }
+
+    private static CompletableFuture<String> appendToValue(Quorate client, String name) {
+        return client.atomicValue(name, ValueCodec.text(), "").updateAndGetAsync(text -> text + "x");
+    }
+}
