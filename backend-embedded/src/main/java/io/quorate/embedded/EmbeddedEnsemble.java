@@ -233,6 +233,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
                 server.close();
                 throw new IllegalStateException("this ensemble has a ZooKeeper port; use that, or close it first");
             }
+            host.setRemovalDelays(options.removalDelays());
             return opened;
         } catch (IOException e) {
             throw new UncheckedIOException(

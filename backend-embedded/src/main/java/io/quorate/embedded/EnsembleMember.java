@@ -208,6 +208,7 @@ public final class EnsembleMember implements AutoCloseable {
         if (size % 2 == 0) {
             log.warn("{}", EnsembleOptions.whatIsEven(size));
         }
+        host.setRemovalDelays(config.zooKeeperOptions().removalDelays());
         config.zooKeeperPort().ifPresent(wanted -> openZooKeeperPort("port " + wanted));
         config.zooKeeperTlsAddress().ifPresent(this::openZooKeeperPort);
         host.startLoop();
@@ -248,6 +249,11 @@ public final class EnsembleMember implements AutoCloseable {
                     "member {} listens for ZooKeeper clients on {}",
                     config.id(),
                     ZooKeeperPort.connectString(opened.addresses()));
+            if (loopback.isEmpty() && settings.access().admitsNoTlsClient()) {
+                log.warn(
+                        "member {} lets no ZooKeeper client use any node: set zookeeper.open.paths or zookeeper.trusted.subjects",
+                        config.id());
+            }
         } catch (IOException e) {
             throw new BackendUnavailableException(
                     "member " + config.id() + " cannot listen for ZooKeeper clients on " + wanted + ": "

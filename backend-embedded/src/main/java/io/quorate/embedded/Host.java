@@ -8,6 +8,7 @@ import io.quorate.embedded.member.HeapBudget;
 import io.quorate.embedded.member.Member;
 import io.quorate.embedded.member.MemberSettings;
 import io.quorate.embedded.member.MemberSlot;
+import io.quorate.embedded.member.RemovalDelays;
 import io.quorate.embedded.session.ClientSession;
 import io.quorate.embedded.session.EmbeddedBackend;
 import io.quorate.embedded.session.Environment;
@@ -21,6 +22,7 @@ import io.quorate.embedded.tree.TreeLimits;
 import io.quorate.embedded.zab.ZabConfig;
 import io.quorate.embedded.zookeeper.ServedEnsemble;
 import io.quorate.spi.BackendView;
+import io.quorate.spi.Ticker;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -88,6 +90,7 @@ final class Host implements ServedEnsemble {
     private final @Nullable EnsembleDirectory directory;
     private final Network network;
     private final Environment environment;
+    private final Ticker ticker;
     private final Supervisor supervisor;
     private final List<MemberSlot> slots = new CopyOnWriteArrayList<>();
     private final EnsembleLoop loop;
@@ -103,6 +106,7 @@ final class Host implements ServedEnsemble {
 
     private volatile List<Member> running = List.of();
     private volatile List<Member> reachable = List.of();
+    private volatile RemovalDelays removalDelays = RemovalDelays.DEFAULT;
     private volatile boolean ending;
 
     /**
@@ -139,7 +143,8 @@ final class Host implements ServedEnsemble {
         for (int id : ids) {
             addSlot(id);
         }
-        Timers timers = new Timers(environment.ticker(), loop::wakeBy);
+        this.ticker = environment.ticker();
+        Timers timers = new Timers(ticker, loop::wakeBy);
         this.lanes = new LaneThreads(timers, loop, Runtime.getRuntime().availableProcessors());
         this.eventLanes = environment.lanes(lanes);
         this.frontEnd = new FrontEnd(
@@ -217,10 +222,17 @@ final class Host implements ServedEnsemble {
         updateMembers();
     }
 
+    /** Sets the delays of the members that run now or start later. */
+    void setRemovalDelays(RemovalDelays delays) {
+        removalDelays = delays;
+        submit(() -> running.forEach(member -> member.setRemovalDelays(removalDelays)));
+    }
+
     private void updateMembers() {
         List<Member> present = new ArrayList<>();
         slots.forEach(slot -> slot.member().ifPresent(present::add));
         running = List.copyOf(present);
+        present.forEach(member -> member.setRemovalDelays(removalDelays));
         present.removeIf(member -> paused.containsKey(member.id()));
         reachable = List.copyOf(present);
         supervisor.update(running);
@@ -350,8 +362,8 @@ final class Host implements ServedEnsemble {
     // ---- single members
 
     @Override
-    public int size() {
-        return options.members();
+    public long nanos() {
+        return ticker.nanos();
     }
 
     @Override

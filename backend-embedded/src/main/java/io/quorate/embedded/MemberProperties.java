@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +52,12 @@ final class MemberProperties {
             "zookeeper.port",
             "zookeeper.tls.address",
             "zookeeper.max.request.bytes",
+            "zookeeper.open.paths",
+            "zookeeper.trusted.subjects",
+            "zookeeper.super.subject",
+            "zookeeper.super.digest",
+            "zookeeper.container.removal.delay",
+            "zookeeper.ttl.removal.delay",
             "election.timeout",
             "connection.timeout",
             "start.timeout",
@@ -145,7 +152,22 @@ final class MemberProperties {
     private ZooKeeperPortOptions zooKeeperOptions() {
         ZooKeeperPortOptions.Builder options = ZooKeeperPortOptions.builder();
         readPortOption("zookeeper.max.request.bytes", value -> options.maxRequestBytes(Integer.parseInt(value)));
+        readPortOption("zookeeper.open.paths", value -> options.openPaths(split(value, ",")));
+        // Subjects contain commas. A semicolon within a subject follows a backslash.
+        readPortOption("zookeeper.trusted.subjects", value -> options.trustedSubjects(split(value, "(?<!\\\\);")));
+        readPortOption("zookeeper.super.subject", options::superSubject);
+        readPortOption("zookeeper.super.digest", options::superDigest);
+        readPortOption(
+                "zookeeper.container.removal.delay",
+                value -> options.containerRemovalDelay(Duration.parse("PT" + value)));
+        readPortOption("zookeeper.ttl.removal.delay", value -> options.ttlRemovalDelay(Duration.parse("PT" + value)));
         return options.build();
+    }
+
+    private static List<String> split(String value, String separator) {
+        return value.isEmpty()
+                ? List.of()
+                : Stream.of(value.split(separator, -1)).map(String::strip).toList();
     }
 
     /** Reads an option of the ZooKeeper port and sets it, unless the file leaves it at its default. */
@@ -158,6 +180,8 @@ final class MemberProperties {
             ZooKeeperPortOptions unused = option.apply(value).build();
         } catch (NumberFormatException e) {
             throw refused(key + " must be a whole number, not \"" + value + "\"", e);
+        } catch (DateTimeException e) {
+            throw refused(key + " must be a time such as 1s, 0.5s or 2m, not \"" + value + "\"", e);
         } catch (IllegalArgumentException e) {
             throw refused(key + " is not valid: " + e.getMessage(), e);
         }

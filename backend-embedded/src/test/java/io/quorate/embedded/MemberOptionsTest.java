@@ -78,8 +78,48 @@ class MemberOptionsTest {
                 .build()
                 .zooKeeperOptions();
         assertThat(options.maxRequestBytes()).isEqualTo(4096);
-        assertRefused(COMPLETE + "zookeeper.max.request.bytes = 1\n", "zookeeper.max.request.bytes", "128 to");
+        assertRefused(COMPLETE + "zookeeper.max.request.bytes = 1\n", "zookeeper.max.request.bytes", "64 to");
         assertRefused(COMPLETE + "zookeeper.max.request.bytes = 1M\n", "zookeeper.max.request.bytes", "1M");
+    }
+
+    @Test
+    void fileSaysWhichZooKeeperClientsMayUseWhichNodes() throws IOException {
+        MemberOptions config = load(COMPLETE + """
+                zookeeper.open.paths = /kafka, /solr
+                zookeeper.trusted.subjects = CN=shop, O=Example; cn=a\\\\;b
+                zookeeper.super.subject = CN=admin
+                zookeeper.container.removal.delay = 1m
+                zookeeper.ttl.removal.delay = 0.5s
+                """);
+        ZooKeeperPortOptions options = config.zooKeeperOptions().toBuilder().build();
+        assertThat(options.openPaths().orElseThrow()).containsOnly("/kafka", "/solr");
+        assertThat(options.trustedSubjects()).containsOnly("CN=shop,O=Example", "CN=a\\;b");
+        assertThat(options.superSubject()).contains("CN=admin");
+        assertThat(options.containerRemovalDelay()).hasMinutes(1);
+        assertThat(options.ttlRemovalDelay()).hasMillis(500);
+        for (String line : List.of(
+                "open.paths = /a/b",
+                "open.paths = kafka",
+                "open.paths = /a,",
+                "trusted.subjects = shop",
+                "super.subject =",
+                "container.removal.delay = 3",
+                "ttl.removal.delay = -1s")) {
+            assertRefused(COMPLETE + "zookeeper." + line + "\n", "zookeeper." + line.substring(0, line.indexOf(' ')));
+        }
+    }
+
+    @Test
+    void superDigestAppearsInNoText() throws IOException {
+        String hash = "D/InIHSb7yEEbrWz8b9l71RjZJU=";
+        MemberOptions config = load(COMPLETE + "zookeeper.super.digest = super:" + hash + "\n");
+        assertThat(config + " " + config.zooKeeperOptions().settings())
+                .contains("hidden")
+                .doesNotContain(hash);
+        assertThatThrownBy(() -> load(COMPLETE + "zookeeper.super.digest = super:hunter2\n"))
+                .hasMessageContainingAll("zookeeper.super.digest", "openssl")
+                .satisfies(refusal ->
+                        assertThat(refusal + " " + refusal.getCause()).doesNotContain("hunter2"));
     }
 
     @Test

@@ -296,6 +296,8 @@ class TlsMembersTest {
                 Map.of(1, "member-1.example"));
         EnsembleMember member = trio.start(secured(trio.config(1), security).toBuilder()
                 .zooKeeperTlsAddress("0.0.0.0:0")
+                .zooKeeperOptions(
+                        ZooKeeperPortOptions.builder().openPaths(List.of("/a")).build())
                 .build());
         trio.awaitServing();
         return member;

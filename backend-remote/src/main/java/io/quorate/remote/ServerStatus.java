@@ -55,8 +55,7 @@ record ServerStatus(Member member, OptionalLong zxid) {
         Member member = new Member(
                 server,
                 role(mode),
-                // The epoch is the upper half of a zxid.
-                zxid == null ? OptionalLong.empty() : OptionalLong.of(zxid >>> 32),
+                epoch(answer, zxid),
                 latency(field(answer, "Latency min/avg/max")),
                 connections == null ? OptionalInt.empty() : OptionalInt.of(connections),
                 OptionalInt.empty(),
@@ -64,6 +63,15 @@ record ServerStatus(Member member, OptionalLong zxid) {
                 // Only the port of an embedded ensemble reports alerts.
                 Optional.of(field(answer, "Alert")).filter(alert -> !alert.isEmpty()));
         return new ServerStatus(member, zxid == null ? OptionalLong.empty() : OptionalLong.of(zxid));
+    }
+
+    /** The epoch is the upper half of a ZooKeeper server's zxid. The port of an embedded ensemble names it in a line. */
+    private static OptionalLong epoch(String answer, @Nullable Long zxid) {
+        if (field(answer, "Zookeeper version").contains("-quorate")) {
+            @Nullable Long named = Longs.tryParse(field(answer, "Epoch"));
+            return named == null ? OptionalLong.empty() : OptionalLong.of(named);
+        }
+        return zxid == null ? OptionalLong.empty() : OptionalLong.of(zxid >>> 32);
     }
 
     /** Returns the value in the line that begins with a name; empty if there is none. */
@@ -113,9 +121,10 @@ record ServerStatus(Member member, OptionalLong zxid) {
         };
     }
 
+    /** A server reports the average 0 until it has measured a latency. */
     private static Optional<Duration> latency(String minAvgMax) {
         String[] millis = minAvgMax.split("/", -1);
         @Nullable Double average = millis.length == 3 ? Doubles.tryParse(millis[1]) : null;
-        return Optional.ofNullable(average).map(ms -> Duration.ofNanos((long) (ms * 1e6)));
+        return Optional.ofNullable(average).filter(ms -> ms > 0).map(ms -> Duration.ofNanos((long) (ms * 1e6)));
     }
 }

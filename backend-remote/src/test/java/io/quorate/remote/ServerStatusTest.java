@@ -27,6 +27,23 @@ class ServerStatusTest {
     }
 
     @Test
+    void figuresThatAPortHasNotMeasuredAreUnknown() {
+        String answer = """
+                Zookeeper version: 3.9.7-quorate, built on 01/01/2026 00:00 GMT
+                Latency min/avg/max: 0/0.0/0
+                Zxid: 0x2
+                Mode: leader
+                """;
+        Member member = ServerStatus.parse("one:2181", answer).member();
+        assertThat(member.latency()).isEmpty();
+        assertThat(member.epoch()).isEmpty();
+        assertThat(ServerStatus.parse("one:2181", answer + "Epoch: 7\n")
+                        .member()
+                        .epoch())
+                .hasValue(7);
+    }
+
+    @Test
     void serverWithoutALeaderIsLooking() {
         assertThat(ServerStatus.parse("one:2181", "This ZooKeeper instance is not currently serving requests\n")
                         .member()

@@ -39,12 +39,6 @@ final class Leadership {
     /** The time after which a round of the loop takes no further request of a ZooKeeper client. */
     private static final long PORT_SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    /**
-     * The minimum time that an empty container stays. A client that uses it again soon need not create it. Curator's recipes rely on
-     * that.
-     */
-    private static final long EMPTY_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
-
     /** A leader that did not look for so many ticks cannot tell the silence of a session from its own deafness. */
     private static final int DEAF_TICKS = 5;
 
@@ -457,12 +451,14 @@ final class Leadership {
         if (member.applied() < reapIndex) {
             return;
         }
-        if (monotonicNanos.getAsLong() - markedNanos > EMPTY_NANOS) {
+        RemovalDelays delays = member.removalDelays();
+        if (monotonicNanos.getAsLong() - markedNanos > delays.container().toNanos()) {
             emptyIndex = markedIndex;
             markedIndex = member.applied();
             markedNanos = monotonicNanos.getAsLong();
         }
-        List<String> paths = member.state().reapable(emptyIndex, wallMillis.getAsLong(), REAP_BATCH);
+        List<String> paths = member.state()
+                .reapable(emptyIndex, wallMillis.getAsLong() - delays.ttl().toMillis(), REAP_BATCH);
         if (!paths.isEmpty()) {
             requests.add(new Incoming(0, 0, new Request.Reap(paths), 0));
             reapIndex = member.peer().nextIndex();

@@ -54,6 +54,7 @@ public final class Member {
     private MemberList members;
     private int size;
     private int format = Roster.EMPTY.format();
+    private RemovalDelays removalDelays = RemovalDelays.DEFAULT;
     private int stopTicks;
     private boolean handingOver;
     private boolean handedOver;
@@ -241,6 +242,15 @@ public final class Member {
     /** Returns the members that it has a connection to. */
     public Set<Integer> connected() {
         return links.members();
+    }
+
+    /** Sets how long the member waits before it removes containers and expired nodes, when it leads. */
+    public void setRemovalDelays(RemovalDelays delays) {
+        removalDelays = delays;
+    }
+
+    RemovalDelays removalDelays() {
+        return removalDelays;
     }
 
     /** Returns the state, for reading. */

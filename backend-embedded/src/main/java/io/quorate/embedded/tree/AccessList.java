@@ -31,6 +31,9 @@ public final class AccessList {
 
     private static final Identity ANYONE = new Identity("world", "anyone");
 
+    /** The identity that has every permission for every node. No access list can name it. */
+    public static final Identity SUPER_USER = new Identity("super", "");
+
     /** Lets everybody do everything, and takes no memory. */
     public static final AccessList OPEN = new AccessList(List.of(new Grant(ALL, ANYONE)));
 
@@ -170,7 +173,7 @@ public final class AccessList {
      * @param client an unmodifiable list with at most one address; repeated checks with the same object take constant time
      */
     public boolean allows(List<Identity> client, int permissions) {
-        if (isOpen()) {
+        if (isOpen() || client.contains(SUPER_USER)) {
             return true;
         }
         LastCheck last = lastCheck;

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The role of a member that leads one ZAB epoch, or tries to.
@@ -179,6 +180,16 @@ final class Leading extends Role {
             behind.put(ZabPeer.idOf(learner.member), log.lastIndex() - learner.acknowledged);
         }
         return behind;
+    }
+
+    Set<Integer> synced() {
+        Set<Integer> synced = new TreeSet<>();
+        for (Learner learner : learners.all()) {
+            if (learner.isActive()) {
+                synced.add(ZabPeer.idOf(learner.member));
+            }
+        }
+        return synced;
     }
 
     @Override

@@ -258,6 +258,11 @@ public final class ZabPeer {
         return role instanceof Leading leading ? leading.behind() : Map.of();
     }
 
+    /** Returns the ids of the members that have this leader's history and follow it; empty if this member does not lead. */
+    public Set<Integer> synced() {
+        return role instanceof Leading leading ? leading.synced() : Set.of();
+    }
+
     /** Returns whether this member leads an established epoch, followed by a quorum without the given members. */
     public boolean isFollowedWithout(Set<Integer> ids) {
         return role instanceof Leading leading && leading.isFollowedWithout(ids);

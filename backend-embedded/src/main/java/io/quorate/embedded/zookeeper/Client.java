@@ -17,6 +17,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -34,9 +35,9 @@ final class Client {
     private static final Logger log = EscapingLogger.of(Client.class);
 
     /** The range of session time-outs that are granted, as for the sessions of this process. */
-    private static final long MIN_TIMEOUT_MILLIS = 100;
+    static final long MIN_TIMEOUT_MILLIS = 100;
 
-    private static final long MAX_TIMEOUT_MILLIS = 60_000;
+    static final long MAX_TIMEOUT_MILLIS = 60_000;
 
     private static final int PING_XID = -2;
     private static final int EVENT_XID = -1;
@@ -63,6 +64,7 @@ final class Client {
     private static final class Exchange {
         final int xid;
         final int bytes;
+        final long arrivalNanos;
 
         /** Whether the connection ends after the answer. */
         boolean isLast;
@@ -70,9 +72,10 @@ final class Client {
         @Nullable
         Answer answer;
 
-        Exchange(int xid, int bytes) {
+        Exchange(int xid, int bytes, long arrivalNanos) {
             this.xid = xid;
             this.bytes = bytes;
+            this.arrivalNanos = arrivalNanos;
         }
     }
 
@@ -82,12 +85,14 @@ final class Client {
     private final long connection;
     private final ArrayDeque<Exchange> exchanges = new ArrayDeque<>();
     private final List<ByteBuffer> early = new ArrayList<>(0);
+    private final Traffic traffic = new Traffic();
     private Stage stage = Stage.NEW;
     private long session;
+    private int timeoutMillis;
     private long signNanos;
     private long heardNanos;
     private long waitingBytes;
-    private Identities identities = new Identities(List.of());
+    private Identities identities = new Identities(List.of(), new Subtrees(Set.of()));
 
     Client(MemberClients clients, ClientSocket socket, RandomGenerator random) {
         this.clients = clients;
@@ -116,6 +121,11 @@ final class Client {
 
     boolean isSilent() {
         return socket.isSilent();
+    }
+
+    ConnectionStatus status() {
+        return new ConnectionStatus(
+                address(), socket.port(), socket.isReading(), exchanges.size(), session, timeoutMillis, traffic);
     }
 
     // ---- the end
@@ -166,7 +176,8 @@ final class Client {
     // ---- what arrives
 
     void receive(List<ByteBuffer> frames) {
-        clients.countReceived(frames.size());
+        clients.traffic().countReceived(frames.size());
+        traffic.countReceived(frames.size());
         try {
             for (ByteBuffer frame : frames) {
                 receive(frame);
@@ -190,10 +201,11 @@ final class Client {
         switch (stage) {
             case NEW -> {
                 clients.greet(this);
+                identities = socket.identities(clients.settings().access());
                 if (!clients.isRunning()) {
                     end();
                 } else if (frame.remaining() == LETTERS) {
-                    socket.output().raw(FourLetterWords.answer(frame, clients));
+                    socket.output().raw(new FourLetterWords(clients, this).answer(frame));
                     finish();
                 } else {
                     connect(new RecordInput(frame));
@@ -227,7 +239,6 @@ final class Client {
     // ---- the handshake
 
     private void connect(RecordInput input) throws IOException {
-        identities = socket.identities();
         int unusedVersion = input.int32();
         long seen = input.int64();
         long timeoutMillis = Math.max(MIN_TIMEOUT_MILLIS, Math.min(MAX_TIMEOUT_MILLIS, input.int32()));
@@ -300,6 +311,7 @@ final class Client {
 
     private void begin(long id, int timeoutMillis, byte[] password, boolean withReadOnly) {
         session = id;
+        this.timeoutMillis = timeoutMillis;
         signNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis) / 6;
         heardNanos = clients.ensemble().roundNanos();
         clients.begin(id, this);
@@ -340,7 +352,8 @@ final class Client {
             reply(PING_XID, output -> ErrorCode.OK);
             return;
         }
-        Exchange exchange = new Exchange(xid, input.remaining());
+        Exchange exchange =
+                new Exchange(xid, input.remaining(), clients.ensemble().roundNanos());
         exchanges.add(exchange);
         waitingBytes += exchange.bytes;
         if (ClientWrite.isWrite(type)) {
@@ -355,9 +368,13 @@ final class Client {
             authenticate(exchange, input);
         } else if (type == OpCode.SYNC) {
             sync(exchange, input);
-        } else {
+        } else if (ClientRead.isRead(type)) {
             Identities sender = identities;
             exchange.answer = output -> read(type, input, sender, output);
+        } else {
+            stage = Stage.CLOSING;
+            exchange.isLast = true;
+            exchange.answer = UnsupportedRequests.refuse(type, address(), clients);
         }
         advance();
     }
@@ -367,7 +384,7 @@ final class Client {
         if (member.isEmpty()) {
             return ErrorCode.RUNTIME_INCONSISTENCY;
         }
-        Nodes nodes = new Nodes(member.get().state());
+        Nodes nodes = new Nodes(member.get().state(), sender.subtrees());
         return new ClientRead(this, sender, clients.watches(), nodes).answer(type, input, output);
     }
 
@@ -409,11 +426,9 @@ final class Client {
         int unusedType = input.int32();
         String scheme = input.text();
         byte[] credentials = input.buffer();
-        Optional<Identities> proven = switch (scheme) {
-            case "digest" -> identities.with(credentials == null ? new byte[0] : credentials);
-            case "ip" -> Optional.of(identities);
-            default -> Optional.empty();
-        };
+        Optional<Identities> proven = clients.settings()
+                .access()
+                .authenticate(identities, scheme, credentials == null ? new byte[0] : credentials);
         identities = proven.orElse(identities);
         if (proven.isEmpty()) {
             stage = Stage.CLOSING;
@@ -484,6 +499,9 @@ final class Client {
             exchanges.remove();
             waitingBytes -= next.bytes;
             reply(next.xid, answer);
+            long latency = Math.max(0, clients.ensemble().nanos() - next.arrivalNanos);
+            clients.traffic().countAnswered(latency);
+            traffic.countAnswered(latency);
             if (next.isLast) {
                 finish();
             }
@@ -501,7 +519,8 @@ final class Client {
         } catch (MalformedDataException e) {
             error = ErrorCode.MARSHALLING_ERROR;
         }
-        if (error != ErrorCode.OK) {
+        // Only the refusal of SASL has both an error and a body.
+        if (error != ErrorCode.OK && error != ErrorCode.AUTH_FAILED) {
             body.cut(0);
         }
         int begin = header(xid, clients.member().map(Member::applied).orElse(0L), error);
@@ -529,7 +548,8 @@ final class Client {
 
     private void send(int begin) {
         socket.output().end(begin);
-        clients.countSent();
+        clients.traffic().countSent();
+        traffic.countSent();
         socket.sendSoon();
     }
 }

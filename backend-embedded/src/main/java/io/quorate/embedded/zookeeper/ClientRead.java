@@ -31,6 +31,28 @@ final class ClientRead {
         this.nodes = nodes;
     }
 
+    /** Returns whether {@link #answer} knows the requests of a type. */
+    static boolean isRead(int type) {
+        return switch (type) {
+            case OpCode.EXISTS,
+                    OpCode.GET_DATA,
+                    OpCode.GET_CHILDREN,
+                    OpCode.GET_CHILDREN_2,
+                    OpCode.GET_ACL,
+                    OpCode.MULTI_READ,
+                    OpCode.GET_EPHEMERALS,
+                    OpCode.GET_ALL_CHILDREN_NUMBER,
+                    OpCode.WHO_AM_I,
+                    OpCode.SET_WATCHES,
+                    OpCode.SET_WATCHES_2,
+                    OpCode.ADD_WATCH,
+                    OpCode.CHECK_WATCHES,
+                    OpCode.REMOVE_WATCHES,
+                    OpCode.RECONFIG -> true;
+            default -> false;
+        };
+    }
+
     int answer(int type, RecordInput input, RecordOutput output) {
         return switch (type) {
             case OpCode.EXISTS -> exists(input, output);
@@ -48,7 +70,6 @@ final class ClientRead {
             case OpCode.CHECK_WATCHES -> watches.check(input, client);
             case OpCode.REMOVE_WATCHES -> watches.remove(input, client);
             case OpCode.RECONFIG -> ErrorCode.RECONFIG_DISABLED;
-            case OpCode.SASL -> withoutSasl(output);
             default -> ErrorCode.UNIMPLEMENTED;
         };
     }
@@ -66,53 +87,65 @@ final class ClientRead {
         return error;
     }
 
-    /** Returns the error of a read, if there is one. */
-    private int check(String path, Optional<Stat> found) {
-        if (found.isEmpty()) {
+    /** Returns the error of a read, if there is one. The client must have one of the permissions, given by their sum. */
+    private int check(String path, Optional<Stat> found, int permissions) {
+        if (!identities.subtrees().shows(path)) {
+            return ErrorCode.NO_AUTH;
+        } else if (found.isEmpty()) {
             return ErrorCode.NO_NODE;
         }
-        return identities.may(AccessList.READ, nodes.access(path)) ? ErrorCode.OK : ErrorCode.NO_AUTH;
+        return identities.may(permissions, nodes.access(path)) ? ErrorCode.OK : ErrorCode.NO_AUTH;
     }
 
     private int stat(String path, RecordOutput output) {
         Optional<Stat> found = nodes.stat(path);
         found.ifPresent(output::stat);
-        return check(path, found);
+        return check(path, found, AccessList.READ);
     }
 
     private int data(String path, boolean watch, RecordOutput output) {
-        output.buffer(nodes.data(path));
-        int error = stat(path, output);
-        if (watch && error == ErrorCode.OK) {
-            watches.watchData(path, client);
+        Optional<Stat> found = nodes.stat(path);
+        int error = check(path, found, AccessList.READ);
+        if (error == ErrorCode.OK) {
+            output.buffer(nodes.data(path));
+            output.stat(found.orElseThrow());
+            if (watch) {
+                watches.watchData(path, client);
+            }
         }
         return error;
     }
 
     private int children(String path, boolean watch, boolean withStat, RecordOutput output) {
-        output.texts(nodes.children(path));
         Optional<Stat> found = nodes.stat(path);
-        if (withStat) {
-            found.ifPresent(output::stat);
-        }
-        int error = check(path, found);
-        if (watch && error == ErrorCode.OK) {
-            watches.watchChildren(path, client);
+        int error = check(path, found, AccessList.READ);
+        if (error == ErrorCode.OK) {
+            output.texts(nodes.children(path));
+            if (withStat) {
+                output.stat(found.orElseThrow());
+            }
+            if (watch) {
+                watches.watchChildren(path, client);
+            }
         }
         return error;
     }
 
     /** Only clients that may change the access list see the hashes of the passwords in it. */
     private int acl(String path, RecordOutput output) {
-        AccessList access = nodes.access(path);
-        boolean admin = identities.may(AccessList.ADMIN, access);
-        output.access(access.grants().stream()
-                .map(grant -> admin
-                        ? grant
-                        : new Grant(grant.permissions(), grant.to().masked()))
-                .toList());
-        int error = stat(path, output);
-        return error == ErrorCode.NO_AUTH && admin ? ErrorCode.OK : error;
+        Optional<Stat> found = nodes.stat(path);
+        int error = check(path, found, AccessList.READ | AccessList.ADMIN);
+        if (error == ErrorCode.OK) {
+            AccessList access = nodes.access(path);
+            boolean admin = identities.may(AccessList.ADMIN, access);
+            output.access(access.grants().stream()
+                    .map(grant -> admin
+                            ? grant
+                            : new Grant(grant.permissions(), grant.to().masked()))
+                    .toList());
+            output.stat(found.orElseThrow());
+        }
+        return error;
     }
 
     /** Each item has an error of its own. */
@@ -147,14 +180,11 @@ final class ClientRead {
     }
 
     private int descendants(String path, RecordOutput output) {
-        output.int32(nodes.descendants(path));
-        return check(path, nodes.stat(path));
-    }
-
-    /** Answers as a server to which no client has to authenticate by SASL. */
-    private static int withoutSasl(RecordOutput output) {
-        output.buffer(null);
-        return ErrorCode.OK;
+        int error = check(path, nodes.stat(path), AccessList.READ);
+        if (error == ErrorCode.OK) {
+            output.int32(nodes.descendants(path));
+        }
+        return error;
     }
 
     private int whoAmI(RecordOutput output) {

@@ -1,6 +1,5 @@
 package io.quorate.embedded.zookeeper;
 
-import io.quorate.embedded.tree.AccessList.Identity;
 import io.quorate.embedded.tree.MalformedDataException;
 import io.quorate.spi.internal.EscapingLogger;
 import java.io.EOFException;
@@ -11,7 +10,6 @@ import java.nio.channels.CancelledKeyException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +35,7 @@ final class ClientSocket {
     private final SocketChannel channel;
     private final SelectionKey key;
     private final String address;
+    private final int port;
     private final @Nullable TlsChannel tls;
 
     // Confined to the port's thread.
@@ -70,6 +69,7 @@ final class ClientSocket {
         this.key = key;
         InetSocketAddress remote = (InetSocketAddress) channel.getRemoteAddress();
         this.address = remote.getAddress().getHostAddress();
+        this.port = remote.getPort();
         this.tls = engine == null ? null : new TlsChannel(channel, engine);
     }
 
@@ -80,6 +80,15 @@ final class ClientSocket {
     /** Returns whether the client has not begun its TLS handshake. */
     boolean isSilent() {
         return tls != null && tls.isSilent();
+    }
+
+    /** Returns the port number of the client's end. */
+    int port() {
+        return port;
+    }
+
+    boolean isReading() {
+        return reading;
     }
 
     boolean isOpen() {
@@ -115,12 +124,8 @@ final class ClientSocket {
     }
 
     /** Returns what the connection alone proves of the client, which has sent something. */
-    Identities identities() throws IOException {
-        List<Identity> proven = new ArrayList<>(List.of(new Identity("ip", address)));
-        if (tls != null) {
-            proven.add(new Identity("x509", tls.subject()));
-        }
-        return new Identities(proven);
+    Identities identities(PortAccess access) throws IOException {
+        return tls == null ? access.identify(address) : access.identify(address, tls.subject());
     }
 
     /** Has a task run whenever something was sent. */

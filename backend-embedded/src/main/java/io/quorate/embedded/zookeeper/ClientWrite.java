@@ -81,13 +81,24 @@ final class ClientWrite {
     static ClientWrite read(int type, RecordInput input, Identities client) {
         if (type != OpCode.MULTI) {
             Item item = type == OpCode.SET_ACL ? readPermit(input, client) : readItem(type, input, client);
-            return new ClientWrite(false, List.of(item));
+            return new ClientWrite(false, List.of(confine(item, client.subtrees())));
         }
         List<Item> items = new ArrayList<>();
         for (MultiHeader header = MultiHeader.read(input); !header.done(); header = MultiHeader.read(input)) {
-            items.add(readItem(header.type(), input, client));
+            items.add(confine(readItem(header.type(), input, client), client.subtrees()));
         }
         return new ClientWrite(true, items);
+    }
+
+    /** Refuses an operation on a node outside the client's part of the tree. */
+    private static Item confine(Item item, Subtrees subtrees) {
+        String path = item.op().path();
+        if (item.op() instanceof TreeOp.Create create && create.mode().isSequential()) {
+            // The leader completes the name, so only the parent is known.
+            path = path.substring(0, Math.max(1, path.lastIndexOf('/')));
+        }
+        boolean allowed = item.op() instanceof TreeOp.Check ? subtrees.shows(path) : subtrees.contains(path);
+        return allowed || item.error() != ErrorCode.OK ? item : new Item(item.type(), ErrorCode.NO_AUTH);
     }
 
     private static Item readItem(int type, RecordInput input, Identities client) {

@@ -6,38 +6,51 @@ import io.quorate.embedded.zab.RoleName;
 import io.quorate.spi.internal.Printable;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Optional;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
-/** Answers the words by which operators and tools ask a server how it is. */
-final class FourLetterWords {
+/**
+ * Answers the words by which operators and tools ask a server how it is. An answer leaves out each figure of ZooKeeper
+ * that the port does not measure.
+ *
+ * @param caller the connection that sent the word; only its address and its certificate identify it
+ */
+record FourLetterWords(MemberClients clients, Client caller) {
 
-    /** Clients read the numbers and match the whole line. */
+    /** Names the ZooKeeper release whose behavior the port has. Clients match the whole line, including a date. */
     private static final String VERSION = "3.9.7-quorate, built on 01/01/2026 00:00 GMT";
 
     private static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests\n";
 
-    private FourLetterWords() {}
-
-    static byte[] answer(ByteBuffer letters, MemberClients clients) {
+    byte[] answer(ByteBuffer letters) {
         String word = StandardCharsets.US_ASCII.decode(letters).toString();
-        Optional<Member> member = clients.member();
         String answer = switch (word) {
             case "ruok" -> "imok";
-            case "isro" -> member.isPresent() ? "rw" : "null";
-            case "srvr", "stat" ->
-                member.map(serving -> status(serving, clients)).orElse(NOT_SERVING);
-            case "dump" -> member.map(FourLetterWords::sessions).orElse(NOT_SERVING);
-            case "mntr" -> member.map(serving -> figures(serving, clients)).orElse(NOT_SERVING);
-            case "wchs" -> "Total watches:" + clients.watches().size() + "\n";
+            case "isro" -> clients.member().isPresent() ? "rw" : "null";
+            case "srvr" -> ifServing(member -> status(member, ""));
+            case "stat" -> ifServing(member -> status(member, "Clients:\n" + connections(true) + "\n"));
+            case "cons" -> ifServing(member -> connections(false) + "\n");
+            case "conf" -> ifServing(member -> configuration());
+            case "dump" -> ifServing(this::sessions);
+            case "mntr" -> ifServing(this::figures);
+            case "wchs" -> ifServing(member -> watches());
             case "envi" -> "Environment:\nzookeeper.version=" + VERSION + "\n";
             default -> word + " is not executed because it is not in the whitelist.\n";
         };
         return answer.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Lists the sessions of the clients of ports, and the nodes that they own. */
-    private static String sessions(Member member) {
-        Nodes nodes = new Nodes(member.state());
+    private String ifServing(Function<Member, String> answer) {
+        return clients.member().map(answer).orElse(NOT_SERVING);
+    }
+
+    /** Lists the sessions of the clients of ports, and those of their nodes that the caller could list and read. */
+    private String sessions(Member member) {
+        Identities identities = caller.identities();
+        Nodes nodes = new Nodes(member.state(), identities.subtrees());
         StringBuilder sessions = new StringBuilder("SessionTracker dump:\n");
         StringBuilder owned = new StringBuilder("ephemeral nodes dump:\n");
         for (SessionView session : member.state().sessions()) {
@@ -45,44 +58,121 @@ final class FourLetterWords {
                 String id = "0x" + Long.toHexString(session.id());
                 sessions.append(id).append('\t').append(session.timeoutMillis()).append("ms\n");
                 owned.append(id).append(":\n");
-                nodes.ephemerals(session.id())
+                nodes.ephemerals(session.id()).stream()
+                        .filter(path -> mayFind(path, nodes))
                         .forEach(path -> owned.append('\t').append(path).append('\n'));
             }
         }
         return sessions.append(owned).toString();
     }
 
-    private static String figures(Member member, MemberClients clients) {
-        return "zk_version\t" + VERSION
-                + "\nzk_server_state\t" + mode(member, clients)
-                + "\nzk_znode_count\t" + (member.state().nodes() + Nodes.PREDEFINED.size())
-                + "\nzk_watch_count\t" + clients.watches().size()
-                + "\nzk_num_alive_connections\t" + clients.connections()
-                + "\nzk_packets_received\t" + clients.received()
-                + "\nzk_packets_sent\t" + clients.sent()
-                + "\n";
+    /** Returns whether the caller may read a node and all nodes above it, whose children the path names. */
+    private boolean mayFind(String path, Nodes nodes) {
+        for (int end = path.length(); end >= 0; end = path.lastIndexOf('/', end - 1)) {
+            String part = path.substring(0, Math.max(1, end));
+            if (!caller.identities().mayRead(part, nodes.access(part))) {
+                return false;
+            }
+        }
+        return true;
     }
 
-    private static String status(Member member, MemberClients clients) {
-        return "Zookeeper version: " + VERSION
-                + "\nLatency min/avg/max: 0/0.0/0"
-                + "\nReceived: " + clients.received()
-                + "\nSent: " + clients.sent()
-                + "\nConnections: " + clients.connections()
-                + "\nOutstanding: 0"
+    /** Lists the connections. A caller with a part of the tree does not learn the addresses of other clients. */
+    private String connections(boolean brief) {
+        return clients.connections().stream()
+                .filter(client ->
+                        client == caller || caller.identities().subtrees().isAll())
+                .map(client -> client.status().line(brief))
+                .collect(Collectors.joining());
+    }
+
+    private int outstanding() {
+        return clients.connections().stream()
+                .mapToInt(client -> client.status().queued())
+                .sum();
+    }
+
+    private String watches() {
+        Watches watches = clients.watches();
+        return watches.clients() + " connections watching " + watches.paths() + " paths\nTotal watches:"
+                + watches.size() + "\n";
+    }
+
+    /** Solr reports each line as an error that is not a key with a value. */
+    private String configuration() {
+        boolean secured = caller.identities().has("x509");
+        Map<String, Object> lines = new LinkedHashMap<>();
+        lines.put("clientPort", secured ? -1 : clients.address().getPort());
+        lines.put("secureClientPort", secured ? clients.address().getPort() : -1);
+        lines.put("minSessionTimeout", Client.MIN_TIMEOUT_MILLIS);
+        lines.put("maxSessionTimeout", Client.MAX_TIMEOUT_MILLIS);
+        lines.put("maxRequestBytes", clients.settings().maxRequestBytes());
+        lines.put("serverId", clients.id());
+        return text(lines, "=");
+    }
+
+    private String figures(Member member) {
+        Traffic traffic = clients.traffic();
+        Map<String, Object> lines = new LinkedHashMap<>();
+        lines.put("zk_version", VERSION);
+        lines.put("zk_server_state", mode(member));
+        lines.put("zk_znode_count", nodeCount(member));
+        lines.put("zk_watch_count", clients.watches().size());
+        lines.put("zk_num_alive_connections", clients.connections().size());
+        lines.put("zk_outstanding_requests", outstanding());
+        lines.put("zk_packets_received", traffic.received());
+        lines.put("zk_packets_sent", traffic.sent());
+        if (traffic.hasLatency()) {
+            lines.put("zk_min_latency", traffic.minMillis());
+            lines.put("zk_avg_latency", traffic.average());
+            lines.put("zk_max_latency", traffic.maxMillis());
+        }
+        if (mode(member).equals("leader")) {
+            Set<Integer> synced = member.peer().synced();
+            long voters =
+                    synced.stream().filter(member.members().voters()::contains).count();
+            lines.put("zk_learners", member.peer().behind().size());
+            lines.put("zk_synced_followers", voters);
+            lines.put("zk_synced_observers", synced.size() - voters);
+        }
+        return text(lines, "\t");
+    }
+
+    private static String text(Map<String, Object> lines, String separator) {
+        StringBuilder text = new StringBuilder();
+        lines.forEach(
+                (key, value) -> text.append(key).append(separator).append(value).append('\n'));
+        return text.toString();
+    }
+
+    /** Clients match ZooKeeper's lines in their order, so the latency is there even before the first request. */
+    private String status(Member member, String connections) {
+        Traffic traffic = clients.traffic();
+        return "Zookeeper version: " + VERSION + "\n"
+                + connections
+                + "Latency min/avg/max: " + traffic.minMillis() + "/" + traffic.average() + "/" + traffic.maxMillis()
+                + "\nReceived: " + traffic.received()
+                + "\nSent: " + traffic.sent()
+                + "\nConnections: " + clients.connections().size()
+                + "\nOutstanding: " + outstanding()
                 + "\nZxid: 0x" + Long.toHexString(member.applied())
-                + "\nMode: " + mode(member, clients)
-                + "\nNode count: " + (member.state().nodes() + Nodes.PREDEFINED.size())
+                + "\nMode: " + mode(member)
+                + "\nNode count: " + nodeCount(member)
+                + "\nEpoch: " + member.epoch()
                 + "\n"
                 + (member.alerts().isEmpty()
                         ? ""
                         : "Alert: " + Printable.printable(String.join("; ", member.alerts())) + "\n");
     }
 
-    private static String mode(Member member, MemberClients clients) {
-        if (clients.ensemble().size() == 1) {
-            return "standalone";
+    private static long nodeCount(Member member) {
+        return member.state().nodes() + Nodes.PREDEFINED.size();
+    }
+
+    private static String mode(Member member) {
+        if (member.role() == RoleName.LEADING) {
+            return member.members().members().size() == 1 ? "standalone" : "leader";
         }
-        return member.role() == RoleName.LEADING ? "leader" : "follower";
+        return member.members().voters().contains(member.id()) ? "follower" : "observer";
     }
 }

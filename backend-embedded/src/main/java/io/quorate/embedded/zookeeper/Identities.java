@@ -16,8 +16,9 @@ import java.util.Optional;
  * The identities that a client has proven. Immutable.
  *
  * @param all the address first
+ * @param subtrees the part of the tree that they admit the client to
  */
-record Identities(List<Identity> all) {
+record Identities(List<Identity> all, Subtrees subtrees) {
 
     /** The most identities of a connection, and the most bytes of each. Every write carries them to the leader. */
     private static final int MAX = 20;
@@ -32,17 +33,34 @@ record Identities(List<Identity> all) {
         all = List.copyOf(all);
     }
 
-    /** Adds a user with a password, which are separated by a colon. Empty if it is too long, or if there are too many users. */
-    Optional<Identities> with(byte[] credentials) {
-        String user = new String(credentials, StandardCharsets.UTF_8).split(":", 2)[0];
-        return with(new Identity("digest", user + ":" + Base64.getEncoder().encodeToString(sha1(credentials))));
+    /** Creates the identities of a client that may use the whole tree. */
+    Identities(List<Identity> all) {
+        this(all, Subtrees.ALL);
     }
 
-    private Optional<Identities> with(Identity identity) {
+    /** Returns the identity of a user with a password, which are separated by a colon. */
+    static Identity digest(byte[] credentials) {
+        String user = new String(credentials, StandardCharsets.UTF_8).split(":", 2)[0];
+        return new Identity("digest", user + ":" + Base64.getEncoder().encodeToString(sha1(credentials)));
+    }
+
+    boolean has(String scheme) {
+        return all.stream().anyMatch(identity -> identity.scheme().equals(scheme));
+    }
+
+    /** Returns the identities with that of the super user, who may do everything with every node. */
+    Identities asSuperUser() {
+        LinkedHashSet<Identity> more = new LinkedHashSet<>(all);
+        more.add(AccessList.SUPER_USER);
+        return new Identities(List.copyOf(more));
+    }
+
+    /** Adds an identity. Empty if it is too long, or if there are too many. */
+    Optional<Identities> with(Identity identity) {
         LinkedHashSet<Identity> more = new LinkedHashSet<>(all);
         more.add(identity);
         boolean tooMany = more.size() > MAX || identity.name().length() > MAX_BYTES;
-        return tooMany ? Optional.empty() : Optional.of(new Identities(List.copyOf(more)));
+        return tooMany ? Optional.empty() : Optional.of(new Identities(List.copyOf(more), subtrees));
     }
 
     private static byte[] sha1(byte[] credentials) {
@@ -58,6 +76,11 @@ record Identities(List<Identity> all) {
         return access.allows(all, permissions);
     }
 
+    /** Returns whether the client may learn of a node with an access list, and of its changes. */
+    boolean mayRead(String path, AccessList access) {
+        return subtrees.shows(path) && may(AccessList.READ, access);
+    }
+
     /**
      * Returns the access list that a client asks for. Its entries of the scheme {@code auth} stand for the identities that the client has proven.
      *
@@ -69,7 +92,7 @@ record Identities(List<Identity> all) {
             int before = grants.size();
             if (grant.to().scheme().equals("auth")) {
                 all.stream()
-                        .filter(identity -> !identity.scheme().equals("ip"))
+                        .filter(identity -> !identity.scheme().equals("ip") && identity.isValid())
                         .forEach(identity -> grants.add(new Grant(grant.permissions(), identity)));
             } else if (grant.to().isValid()) {
                 grants.add(grant);

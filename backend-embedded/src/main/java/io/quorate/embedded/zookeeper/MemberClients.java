@@ -5,6 +5,7 @@ import io.quorate.embedded.member.Serving;
 import io.quorate.embedded.tree.NodeChange;
 import io.quorate.embedded.tree.Txn;
 import io.quorate.spi.internal.EscapingLogger;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,6 +29,7 @@ final class MemberClients implements Serving.Observer {
     private final ServedEnsemble ensemble;
     private final PortSettings settings;
     private final int id;
+    private final InetSocketAddress address;
     private final ClientFaults faults;
     private final Watches watches = new Watches();
     private final RecordOutput scratch = new RecordOutput();
@@ -40,14 +42,20 @@ final class MemberClients implements Serving.Observer {
     private final PriorityQueue<Waiting> waiting = new PriorityQueue<>(Comparator.comparingLong(Waiting::index));
     private List<NodeChange> lastChanges = List.of();
     private @Nullable Member observed;
-    private long received;
-    private long sent;
+    private final Traffic traffic = new Traffic();
+    private final RareLines rareLines = new RareLines();
 
     MemberClients(
-            ServedEnsemble ensemble, PortSettings settings, int id, ClientFaults faults, Newcomers.Limits limits) {
+            ServedEnsemble ensemble,
+            PortSettings settings,
+            int id,
+            InetSocketAddress address,
+            ClientFaults faults,
+            Newcomers.Limits limits) {
         this.ensemble = ensemble;
         this.settings = settings;
         this.id = id;
+        this.address = address;
         this.faults = faults;
         this.newcomers = new Newcomers<>(limits, Client::isSilent);
     }
@@ -139,6 +147,14 @@ final class MemberClients implements Serving.Observer {
         if (before != null) {
             before.end();
         }
+        Identities identities = client.identities();
+        if (!identities.subtrees().isAll() && mayLog("untrusted")) {
+            log.info(
+                    "the ZooKeeper client {} is not trusted and gets NoAuth outside the open paths {}; to change that, set"
+                            + " zookeeper.open.paths or zookeeper.trusted.subjects",
+                    identities.all(),
+                    identities.subtrees());
+        }
     }
 
     void remove(Client client) {
@@ -148,8 +164,8 @@ final class MemberClients implements Serving.Observer {
         watches.removeAll(client);
     }
 
-    int connections() {
-        return clients.size();
+    List<Client> connections() {
+        return List.copyOf(clients);
     }
 
     /** Closes all connections. */
@@ -175,20 +191,18 @@ final class MemberClients implements Serving.Observer {
 
     // ---- figures
 
-    void countReceived(int packets) {
-        received += packets;
+    Traffic traffic() {
+        return traffic;
     }
 
-    void countSent() {
-        sent++;
+    /** Returns the address on which the member listens. */
+    InetSocketAddress address() {
+        return address;
     }
 
-    long received() {
-        return received;
-    }
-
-    long sent() {
-        return sent;
+    /** Returns whether to log a line of a kind that clients can cause at will. */
+    boolean mayLog(String kind) {
+        return rareLines.admit(kind, ensemble.roundNanos());
     }
 
     // ---- what the member does

@@ -22,8 +22,11 @@ final class Nodes {
             Map.of("/zookeeper", List.of("config", "quota"), CONFIG, List.of(), "/zookeeper/quota", List.of());
 
     private final PathReader state;
+    private final Subtrees subtrees;
 
-    Nodes(StateMachine state) {
+    /** Creates a view in which the root has only those children that the client may know. */
+    Nodes(StateMachine state, Subtrees subtrees) {
+        this.subtrees = subtrees;
         this.state = new PathReader(state);
     }
 
@@ -35,11 +38,28 @@ final class Nodes {
             return Optional.of(
                     new Stat(0, 0, 0, 0, 0, 0, -count, aversion, 0, 0, 0, count, count, NodeKind.PERSISTENT));
         }
-        return path.equals("/") ? state.stat(path).map(Nodes::withZooKeepers) : state.stat(path);
+        return path.equals("/") ? state.stat(path).map(this::asShown) : state.stat(path);
+    }
+
+    private Stat asShown(Stat root) {
+        return withZooKeepers(
+                root, subtrees.isAll() ? root.children() : shownTops().size());
+    }
+
+    /** Returns the paths of the existing children of the root that a client with a part of the tree may know. */
+    private List<String> shownTops() {
+        return subtrees.tops().stream()
+                .filter(top -> state.stat(top).isPresent())
+                .sorted()
+                .toList();
     }
 
     /** Counts the node {@code /zookeeper} among the children of the root. */
     static Stat withZooKeepers(Stat root) {
+        return withZooKeepers(root, root.children());
+    }
+
+    private static Stat withZooKeepers(Stat root, int children) {
         return new Stat(
                 root.czxid(),
                 root.mzxid(),
@@ -52,7 +72,7 @@ final class Nodes {
                 root.ephemeralOwner(),
                 root.ttlMillis(),
                 root.dataLength(),
-                root.children() + 1,
+                children + 1,
                 root.sequence(),
                 root.kind());
     }
@@ -79,11 +99,14 @@ final class Nodes {
         if (predefined != null) {
             return predefined;
         }
-        List<String> children = state.children(path);
-        if (path.equals("/")) {
-            children = new ArrayList<>(children);
-            children.add("zookeeper");
+        if (!path.equals("/")) {
+            return state.children(path);
         }
+        List<String> children = new ArrayList<>(
+                subtrees.isAll()
+                        ? state.children(path)
+                        : shownTops().stream().map(top -> top.substring(1)).toList());
+        children.add("zookeeper");
         return children;
     }
 
@@ -91,6 +114,12 @@ final class Nodes {
         List<String> predefined = PREDEFINED.get(path);
         if (predefined != null) {
             return predefined.size();
+        }
+        if (path.equals("/") && !subtrees.isAll()) {
+            return PREDEFINED.size()
+                    + shownTops().stream()
+                            .mapToInt(top -> 1 + state.descendants(top))
+                            .sum();
         }
         return state.descendants(path) + (path.equals("/") ? PREDEFINED.size() : 0);
     }

@@ -131,17 +131,19 @@ public final class PortServer implements AutoCloseable {
         try {
             channel.configureBlocking(false);
             channel.bind(address, BACKLOG);
+            InetSocketAddress bound = (InetSocketAddress) channel.getLocalAddress();
             MemberClients clients = new MemberClients(
                     ensemble,
                     settings,
                     id,
+                    bound,
                     faults,
                     tls == null
                             ? Newcomers.LOOPBACK
                             : Newcomers.withTls(Runtime.getRuntime().maxMemory() / 8));
             SelectionKey unused = channel.register(selector, SelectionKey.OP_ACCEPT, clients);
             members.add(clients);
-            addresses.add((InetSocketAddress) channel.getLocalAddress());
+            addresses.add(bound);
         } catch (IOException | RuntimeException e) {
             channel.close();
             throw e;

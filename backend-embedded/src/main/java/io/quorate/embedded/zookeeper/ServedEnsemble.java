@@ -9,9 +9,6 @@ import java.util.Optional;
 /** The ensemble behind a port, as far as its members live in this process. */
 public interface ServedEnsemble {
 
-    /** Returns the number of members, also of those in other processes. */
-    int size();
-
     /** Returns the ids of the members in this process. */
     List<Integer> ids();
 
@@ -26,6 +23,9 @@ public interface ServedEnsemble {
 
     /** Returns the time at which the present round of the loop began, in nanoseconds. Only the loop calls this. */
     long roundNanos();
+
+    /** Returns the present time on the clock of {@link #roundNanos}. */
+    long nanos();
 
     /** Runs a task on the loop. Any thread may call this. */
     void submit(Runnable task);

@@ -1,11 +1,13 @@
 package io.quorate.embedded.zookeeper;
 
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Watches of one kind, by path and by client. Confined to the loop.
@@ -93,6 +95,14 @@ final class WatchTable {
         List.copyOf(paths.getOrDefault(client, Set.of())).forEach(path -> keep(path, client, 0));
     }
 
+    Set<String> paths() {
+        return Collections.unmodifiableSet(watches.keySet());
+    }
+
+    Set<Client> clients() {
+        return Collections.unmodifiableSet(paths.keySet());
+    }
+
     /** Returns how many pairs of a path and a client there are. */
     int size() {
         int size = 0;
@@ -104,8 +114,14 @@ final class WatchTable {
 
     /** Returns the clients that learn of a change at a path, and ends those of their watches that fire once. */
     Set<Client> fire(String path) {
+        return fire(path, client -> true);
+    }
+
+    /** Does the same for some clients only. The others keep their watches on the path. */
+    Set<Client> fire(String path, Predicate<Client> included) {
         Set<Client> concerned =
                 new LinkedHashSet<>(watches.getOrDefault(path, Map.of()).keySet());
+        concerned.removeIf(included.negate());
         for (Client client : concerned) {
             keep(path, client, modes(path, client) & ~Mode.ONCE.bit);
         }

@@ -25,11 +25,18 @@ final class Watches {
     private final WatchTable children = new WatchTable();
 
     void watchData(String path, Client client) {
-        data.add(path, client, Mode.ONCE);
+        watchOnce(data, path, client);
     }
 
     void watchChildren(String path, Client client) {
-        children.add(path, client, Mode.ONCE);
+        watchOnce(children, path, client);
+    }
+
+    /** Ignores a path outside the client's subtrees, because the end of the watch would show that the node has changed. */
+    private static void watchOnce(WatchTable table, String path, Client client) {
+        if (client.identities().subtrees().shows(path)) {
+            table.add(path, client, Mode.ONCE);
+        }
     }
 
     void removeAll(Client client) {
@@ -40,6 +47,21 @@ final class Watches {
     /** Returns how many paths are watched, summed over the clients and the two kinds. */
     int size() {
         return data.size() + children.size();
+    }
+
+    /** Returns how many different paths are watched. */
+    int paths() {
+        return countUnion(data.paths(), children.paths());
+    }
+
+    /** Returns how many clients have a watch. */
+    int clients() {
+        return countUnion(data.clients(), children.clients());
+    }
+
+    private static <T> int countUnion(Set<T> first, Set<T> second) {
+        return first.size()
+                + (int) second.stream().filter(each -> !first.contains(each)).count();
     }
 
     // ---- changes
@@ -75,15 +97,21 @@ final class Watches {
         send(concerned, created ? CREATED : DELETED, path, zxid, node.access());
         int slash = path.lastIndexOf('/');
         String parent = slash == 0 ? "/" : path.substring(0, slash);
-        send(children.fire(parent), CHILDREN_CHANGED, parent, zxid, node.parentAccess());
+        Set<Client> watchersOfParent =
+                children.fire(parent, client -> client.identities().subtrees().shows(path));
+        send(watchersOfParent, CHILDREN_CHANGED, parent, zxid, node.parentAccess());
     }
 
     /** Notifies those clients that may read the node. */
     private static void send(Set<Client> clients, int type, String path, long zxid, AccessList access) {
         for (Client client : clients) {
-            if (client.identities().may(AccessList.READ, access)) {
-                client.sendEvent(type, path, zxid);
-            }
+            send(client, type, path, zxid, access);
+        }
+    }
+
+    private static void send(Client client, int type, String path, long zxid, AccessList access) {
+        if (client.identities().mayRead(path, access)) {
+            client.sendEvent(type, path, zxid);
         }
     }
 
@@ -103,7 +131,7 @@ final class Watches {
         }
         for (String path : input.texts()) {
             if (nodes.stat(path).isPresent()) {
-                client.sendEvent(CREATED, path, NO_ZXID);
+                send(client, CREATED, path, NO_ZXID, nodes.access(path));
             } else {
                 watchData(path, client);
             }
@@ -125,7 +153,7 @@ final class Watches {
         Stat stat = nodes.stat(path).orElse(null);
         boolean missed = stat == null || index.applyAsLong(stat) > seen;
         if (missed) {
-            client.sendEvent(stat == null ? DELETED : type, path, NO_ZXID);
+            send(client, stat == null ? DELETED : type, path, NO_ZXID, nodes.access(path));
         }
         return missed;
     }
@@ -138,6 +166,9 @@ final class Watches {
     int add(RecordInput input, RecordOutput output, Client client) {
         String path = input.text();
         int mode = input.int32();
+        if (!client.identities().subtrees().shows(path)) {
+            return ErrorCode.NO_AUTH;
+        }
         if (mode == 0) {
             addPersistent(path, client);
         } else if (mode == 1) {

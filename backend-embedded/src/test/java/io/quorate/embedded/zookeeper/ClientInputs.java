@@ -13,7 +13,7 @@ import java.util.List;
 public final class ClientInputs {
 
     private static final Identities CLIENT = new Identities(List.of())
-            .with("ann:secret".getBytes(StandardCharsets.UTF_8))
+            .with(Identities.digest("ann:secret".getBytes(StandardCharsets.UTF_8)))
             .orElseThrow();
 
     private ClientInputs() {}

@@ -35,8 +35,8 @@ final class PortServerTest {
         private volatile long nanos;
 
         @Override
-        public int size() {
-            return 1;
+        public long nanos() {
+            return nanos;
         }
 
         @Override

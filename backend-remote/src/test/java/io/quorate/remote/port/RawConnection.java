@@ -7,6 +7,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.jute.BinaryInputArchive;
@@ -49,6 +50,27 @@ final class RawConnection implements AutoCloseable {
 
     static RawConnection open(String address) throws IOException {
         return new RawConnection(address, 0, 0, new byte[16]);
+    }
+
+    /** Sends a word of four letters over a connection of its own, and returns the answer. */
+    static String ask(String address, String word) throws IOException {
+        int colon = address.lastIndexOf(':');
+        try (Socket socket = new Socket(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)))) {
+            socket.setSoTimeout(MILLIS);
+            socket.getOutputStream().write(word.getBytes(StandardCharsets.US_ASCII));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    /** Sends a request and returns the error code of its reply. Drops the events before the reply. */
+    int call(int type, @Nullable Record body) throws IOException {
+        List<Packet> packets = receiveUntil(send(type, body));
+        return packets.get(packets.size() - 1).header().getErr();
+    }
+
+    /** Returns whether the server ends the connection without sending anything more. */
+    boolean isEnded() throws IOException {
+        return input.read() < 0;
     }
 
     /** Sends a request and returns its xid. */

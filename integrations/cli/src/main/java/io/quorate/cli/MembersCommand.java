@@ -2,6 +2,9 @@ package io.quorate.cli;
 
 import io.quorate.Quorate;
 import io.quorate.spi.BackendView;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -38,11 +41,17 @@ final class MembersCommand implements Callable<Integer> {
         row.put("member", member.name());
         row.put("role", member.role().name().toLowerCase(Locale.ROOT));
         row.put("behind", member.behind().isPresent() ? member.behind().getAsLong() : "?");
-        row.put("latency", member.latency().map(time -> time.toMillis() + " ms").orElse("?"));
+        row.put("latency", member.latency().map(MembersCommand::millis).orElse("?"));
         row.put(
                 "connections",
                 member.connections().isPresent() ? member.connections().getAsInt() : "?");
         row.put("alert", member.alert().orElse(""));
         return row;
+    }
+
+    /** Keeps two significant digits of a short time, because most requests take less than a millisecond. */
+    static String millis(Duration time) {
+        BigDecimal millis = BigDecimal.valueOf(time.toNanos(), 6).round(new MathContext(2));
+        return (time.toMillis() < 10 ? millis.stripTrailingZeros().toPlainString() : time.toMillis()) + " ms";
     }
 }

@@ -7,6 +7,7 @@ import io.quorate.QuorateOptions;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.EnsembleOptions;
 import io.quorate.embedded.ZooKeeperPort;
+import io.quorate.embedded.ZooKeeperPortOptions;
 import io.quorate.embedded.member.Member;
 import io.quorate.embedded.session.ClientSession;
 import io.quorate.embedded.session.EmbeddedBackend;
@@ -54,6 +55,7 @@ public final class TestEnsemble implements AutoCloseable {
     private final AtomicBoolean started = new AtomicBoolean();
     private final AtomicBoolean suspended = new AtomicBoolean();
     private final AtomicReference<@Nullable ZooKeeperPort> port = new AtomicReference<>();
+    private final AtomicReference<@Nullable ZooKeeperPortOptions> portOptions = new AtomicReference<>();
 
     private TestEnsemble(EnsembleOptions config) {
         this.members = config.members();
@@ -110,11 +112,12 @@ public final class TestEnsemble implements AutoCloseable {
     /** Returns the port for ZooKeeper clients. It is opened when it is first asked for, and remains open. */
     ZooKeeperPort port() {
         ZooKeeperPort open = port.get();
-        return open == null ? openPort() : open;
+        return open == null ? openPort(ZooKeeperPortOptions.defaults()) : open;
     }
 
-    ZooKeeperPort openPort(int... ports) {
-        ZooKeeperPort opened = ensemble.openZooKeeperPort(ports);
+    ZooKeeperPort openPort(ZooKeeperPortOptions options, int... ports) {
+        ZooKeeperPort opened = ensemble.openZooKeeperPort(options, ports);
+        portOptions.set(options);
         port.set(opened);
         return opened;
     }
@@ -128,9 +131,11 @@ public final class TestEnsemble implements AutoCloseable {
 
     private void resumePort() {
         if (suspended.getAndSet(false)) {
-            ZooKeeperPort unused = openPort(Stream.of(port().connectString().split(",", -1))
-                    .mapToInt(address -> Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)))
-                    .toArray());
+            ZooKeeperPort unused = openPort(
+                    Objects.requireNonNull(portOptions.get()),
+                    Stream.of(port().connectString().split(",", -1))
+                            .mapToInt(address -> Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)))
+                            .toArray());
         }
     }
 

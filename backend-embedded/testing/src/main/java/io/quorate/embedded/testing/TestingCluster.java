@@ -2,6 +2,7 @@ package io.quorate.embedded.testing;
 
 import io.quorate.embedded.EnsembleOptions;
 import io.quorate.embedded.ZooKeeperPort;
+import io.quorate.embedded.ZooKeeperPortOptions;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -15,6 +16,10 @@ import org.jspecify.annotations.Nullable;
  * change its import.
  *
  * <p>The servers are the members of an embedded ensemble. {@link #faults()} makes them fail in more ways than Curator's class can.
+ *
+ * <p>The constructors read three of ZooKeeper's system properties: {@code jute.maxbuffer},
+ * {@code znode.container.checkIntervalMs} and {@code zookeeper.DigestAuthenticationProvider.superDigest}. They throw
+ * {@link IllegalArgumentException} if one of them is not valid.
  */
 public final class TestingCluster implements Closeable {
 
@@ -42,9 +47,10 @@ public final class TestingCluster implements Closeable {
         if (!wanted.isEmpty() && !wanted.get(0).deleteDataDirectoryOnClose()) {
             options.directory(wanted.get(0).getDataDirectory().toPath());
         }
+        ZooKeeperPortOptions portOptions = ServerProperties.read();
         this.ensemble = TestEnsemble.of(options.build());
         ZooKeeperPort port = ensemble.openPort(
-                wanted.stream().mapToInt(InstanceSpec::getPort).toArray());
+                portOptions, wanted.stream().mapToInt(InstanceSpec::getPort).toArray());
         List<TestingZooKeeperServer> made = new ArrayList<>();
         for (int member = 1; member <= wanted.size(); member++) {
             String address = port.connectString(member);

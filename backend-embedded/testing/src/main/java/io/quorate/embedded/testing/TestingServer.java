@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>The server listens on the loopback interface. Its port belongs to it from the constructor until it is stopped or closed.
+ * It takes the same system properties of ZooKeeper as {@link TestingCluster}.
  */
 public final class TestingServer implements Closeable {
 

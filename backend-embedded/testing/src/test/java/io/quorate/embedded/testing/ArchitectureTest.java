@@ -24,6 +24,11 @@ final class ArchitectureTest extends ArchitectureContract {
     }
 
     @Override
+    protected Set<String> propertyReaders() {
+        return Set.of(ServerProperties.class.getName());
+    }
+
+    @Override
     protected Set<String> threadOwners() {
         return Set.of();
     }

@@ -43,6 +43,11 @@ public abstract class ArchitectureContract {
     /** Returns the names of the classes that may read a clock or block on one. */
     protected abstract Set<String> clockReaders();
 
+    /** Returns the names of the classes that may read the system properties of a product that they replace. */
+    protected Set<String> propertyReaders() {
+        return Set.of();
+    }
+
     /** Returns the names of the classes that may start a thread or create an executor. */
     protected abstract Set<String> threadOwners();
 
@@ -67,6 +72,7 @@ public abstract class ArchitectureContract {
     @Test
     void exceptionsToTheRulesNameClassesThatExist() {
         Set<String> unknown = new TreeSet<>(clockReaders());
+        unknown.addAll(propertyReaders());
         unknown.addAll(threadOwners());
         unknown.addAll(randomSources());
         unknown.removeIf(mainClasses::contain);
@@ -102,7 +108,7 @@ public abstract class ArchitectureContract {
 
     @Test
     void configurationIsPassedIn() {
-        check(ArchitectureRules.noSystemPropertyIsRead());
+        check(ArchitectureRules.noSystemPropertyIsRead(propertyReaders()));
     }
 
     @Test

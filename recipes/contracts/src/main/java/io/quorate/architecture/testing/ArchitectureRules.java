@@ -147,9 +147,10 @@ public final class ArchitectureRules {
                         + " pass the executor of the session or of the caller");
     }
 
-    /** Returns the rule that configuration is passed in. */
-    public static ArchRule noSystemPropertyIsRead() {
+    /** Returns the rule that configuration is passed in, except to the named classes. */
+    public static ArchRule noSystemPropertyIsRead(Collection<String> readers) {
         return noClasses()
+                .that(not(isOneOf(readers)))
                 .should()
                 .accessTargetWhere(targetIsOneOf(PROPERTY_METHODS))
                 .because(

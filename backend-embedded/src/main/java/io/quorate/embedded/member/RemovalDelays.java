@@ -1,0 +1,15 @@
+package io.quorate.embedded.member;
+
+import java.time.Duration;
+
+/**
+ * Says how long a leader waits before it removes the nodes that end by themselves.
+ *
+ * @param container the minimum time that an empty container stays; the leader removes it within twice this time
+ * @param ttl the time that a node stays after its time to live has passed
+ */
+public record RemovalDelays(Duration container, Duration ttl) {
+
+    /** A client that uses an empty container again soon need not create it. Curator's recipes rely on that. */
+    public static final RemovalDelays DEFAULT = new RemovalDelays(Duration.ofMillis(1_500), Duration.ZERO);
+}

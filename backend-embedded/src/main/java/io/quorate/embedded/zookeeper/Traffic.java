@@ -1,0 +1,70 @@
+package io.quorate.embedded.zookeeper;
+
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+
+/** Counts the packets of a connection or a member, and measures the latency of its requests. Confined to the loop. */
+final class Traffic {
+
+    private static final long NANOS_PER_MILLI = TimeUnit.MILLISECONDS.toNanos(1);
+
+    private long received;
+    private long sent;
+    private long answered;
+    private double totalNanos;
+    private long minNanos;
+    private long maxNanos;
+    private long lastNanos;
+
+    void countReceived(int packets) {
+        received += packets;
+    }
+
+    void countSent() {
+        sent++;
+    }
+
+    /** Counts a request with the time from the round in which it arrived to its reply. */
+    void countAnswered(long nanos) {
+        minNanos = answered == 0 ? nanos : Math.min(minNanos, nanos);
+        maxNanos = Math.max(maxNanos, nanos);
+        lastNanos = nanos;
+        totalNanos += (double) nanos;
+        answered++;
+    }
+
+    long received() {
+        return received;
+    }
+
+    long sent() {
+        return sent;
+    }
+
+    boolean hasLatency() {
+        return answered > 0;
+    }
+
+    /** Rounds down, because tools expect a whole number. */
+    long minMillis() {
+        return minNanos / NANOS_PER_MILLI;
+    }
+
+    /** Rounds up, so that the maximum is never below the average. */
+    long maxMillis() {
+        return (maxNanos + NANOS_PER_MILLI - 1) / NANOS_PER_MILLI;
+    }
+
+    long lastMillis() {
+        return lastNanos / NANOS_PER_MILLI;
+    }
+
+    double averageMillis() {
+        return answered == 0 ? 0 : totalNanos / (double) answered / (double) NANOS_PER_MILLI;
+    }
+
+    /** Returns the average in milliseconds, with the four decimals of ZooKeeper. */
+    String average() {
+        return String.format(Locale.ROOT, "%.4f", averageMillis());
+    }
+}
