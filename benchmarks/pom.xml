@@ -37,7 +37,7 @@
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
-        <version>4.1.130.Final</version>
+        <version>4.1.138.Final</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

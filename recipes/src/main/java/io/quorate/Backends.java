@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.ServiceLoader;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -25,6 +26,8 @@ public final class Backends {
     private static final Pattern SCHEME = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]*:");
 
     private static final Pattern HOST_AND_PORT = Pattern.compile("[^:/]+:[0-9]+([,/?]|$)");
+
+    private static final Pattern SEVERAL_HOSTS = Pattern.compile("[^:/]+://[^/?#,]*,[^/?#]*");
 
     private Backends() {}
 
@@ -68,11 +71,20 @@ public final class Backends {
         }
         try {
             // A scheme alone, as in embedded:, is no URI; with an empty query it is one.
-            return new URI(uri.endsWith(":") ? uri + "?" : uri);
+            return new URI(uri.endsWith(":") ? uri + "?" : withEscapedBrackets(uri));
         } catch (URISyntaxException e) {
             throw new IllegalArgumentException(printable("not a URI (" + e.getReason() + " at index " + e.getIndex()
                     + "); a backend URI reads like " + EXAMPLE + " or embedded:"));
         }
+    }
+
+    /** {@link URI} accepts the brackets of an IPv6 address only if that is the only host. */
+    private static String withEscapedBrackets(String uri) {
+        Matcher hosts = SEVERAL_HOSTS.matcher(uri);
+        if (!hosts.lookingAt()) {
+            return uri;
+        }
+        return hosts.group().replace("[", "%5B").replace("]", "%5D") + uri.substring(hosts.end());
     }
 
     private static IllegalArgumentException unknown(String scheme, List<BackendProvider> providers) {

@@ -2,6 +2,7 @@ package io.quorate;
 
 import static io.quorate.spi.internal.Printable.printable;
 
+import io.quorate.spi.internal.Printable;
 import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -43,5 +44,10 @@ public record Entry(
     /** Returns whether the entry lives and dies with a session. */
     public boolean isSessionOwned() {
         return owner != null;
+    }
+
+    @Override
+    public String toString() {
+        return Printable.describe(this);
     }
 }

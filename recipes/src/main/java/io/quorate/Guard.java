@@ -1,5 +1,6 @@
 package io.quorate;
 
+import io.quorate.spi.internal.Printable;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -14,7 +15,12 @@ public sealed interface Guard {
      *
      * @param key the key
      */
-    record Exists(Key key) implements Guard {}
+    record Exists(Key key) implements Guard {
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
 
     /**
      * Holds while the entry is exactly the one that was read, neither modified, nor deleted and created again.
@@ -22,7 +28,12 @@ public sealed interface Guard {
      * @param key the key
      * @param modRevision the {@link Entry#modRevision()} that was read
      */
-    record Unchanged(Key key, long modRevision) implements Guard {}
+    record Unchanged(Key key, long modRevision) implements Guard {
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
 
     /**
      * Holds while a ticket exists, which means for a lock or a leadership: while its holder is still the holder.
@@ -30,7 +41,12 @@ public sealed interface Guard {
      * @param key the ticket's key
      * @param revision the ticket's revision, for the error message; the key alone is unique for ever
      */
-    record HeldBy(Key key, long revision) implements Guard {}
+    record HeldBy(Key key, long revision) implements Guard {
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
 
     /**
      * Holds while all of some guards do. A {@link Commit} takes it apart: a backend never sees one, and a failure names

@@ -1,5 +1,6 @@
 package io.quorate;
 
+import io.quorate.spi.internal.Printable;
 import org.jspecify.annotations.Nullable;
 
 /** One change in a {@link Commit}. */
@@ -27,7 +28,12 @@ public sealed interface Op {
      * @param value the value, or {@code null} for none
      * @param lifetime how long the entry lives
      */
-    record Create(Key key, @Nullable Bytes value, Lifetime lifetime) implements Op {}
+    record Create(Key key, @Nullable Bytes value, Lifetime lifetime) implements Op {
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
 
     /**
      * Replaces the value of an entry; fails with {@link CommitFailedException.Reason#NO_SUCH_KEY} if the key does not exist.
@@ -37,7 +43,12 @@ public sealed interface Op {
      * @param expectedRevision the {@link Entry#modRevision()} that the entry must have, else the commit fails with
      *     {@link CommitFailedException.Reason#UNEXPECTED_REVISION}; or {@link #ANY_REVISION}
      */
-    record Update(Key key, @Nullable Bytes value, long expectedRevision) implements Op {}
+    record Update(Key key, @Nullable Bytes value, long expectedRevision) implements Op {
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
 
     /**
      * Deletes an entry; fails with {@link CommitFailedException.Reason#NO_SUCH_KEY} if the key does not exist, with {@link CommitFailedException.Reason#HAS_CHILDREN}
@@ -46,5 +57,10 @@ public sealed interface Op {
      * @param key the key
      * @param expectedRevision as for {@link Update}
      */
-    record Delete(Key key, long expectedRevision) implements Op {}
+    record Delete(Key key, long expectedRevision) implements Op {
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
 }

@@ -5,6 +5,7 @@ import io.quorate.config.ConfigSnapshot;
 import io.quorate.job.JobSnapshot;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.spi.SessionState;
+import io.quorate.spi.internal.Printable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -43,28 +44,48 @@ public interface QuorateListener {
      * @param waited the time since the call
      * @param waiters the number of other contenders in the queue that this client knows of: its own ones, and those ahead of them
      */
-    record LockAcquired(String family, long token, Duration waited, int waiters) implements Event {}
+    record LockAcquired(String family, long token, Duration waited, int waiters) implements Event {
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
 
     /**
      * An attempt to get a lock ended without a lease: it timed out, was cancelled or failed, or the lock was taken.
      *
      * @param waited the time since the call
      */
-    record LockNotAcquired(String family, Duration waited) implements Event {}
+    record LockNotAcquired(String family, Duration waited) implements Event {
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
 
     /**
      * The holder gave a lock back.
      *
      * @param held the time since the grant
      */
-    record LockReleased(String family, long token, Duration held) implements Event {}
+    record LockReleased(String family, long token, Duration held) implements Event {
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
 
     /**
      * The client lost a lock that it had not given back.
      *
      * @param held the time since the grant
      */
-    record LockLost(String family, long token, Duration held, LossCause cause) implements Event {}
+    record LockLost(String family, long token, Duration held, LossCause cause) implements Event {
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
 
     /**
      * A candidate leads. A {@link LeadershipEnded} follows before the same candidate leads again.
@@ -72,7 +93,12 @@ public interface QuorateListener {
      * @param term the number of the term, which is the fencing token
      * @param waited the time since the candidate joined the queue
      */
-    record LeadershipAcquired(String family, long term, Duration waited) implements Event {}
+    record LeadershipAcquired(String family, long term, Duration waited) implements Event {
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
 
     /**
      * A candidate no longer leads.
@@ -80,17 +106,32 @@ public interface QuorateListener {
      * @param held the length of the term
      * @param cause {@link LossCause#RELEASED} if the candidate stepped down
      */
-    record LeadershipEnded(String family, long term, Duration held, LossCause cause) implements Event {}
+    record LeadershipEnded(String family, long term, Duration held, LossCause cause) implements Event {
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
 
     /**
      * A candidate could not join the queue and will try again.
      *
      * @param delay the time until the next attempt
      */
-    record LeadershipRetrying(String family, QuorateException failure, Duration delay) implements Event {}
+    record LeadershipRetrying(String family, QuorateException failure, Duration delay) implements Event {
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
 
     /** A candidate gave up for good. */
-    record LeadershipFailed(String family, QuorateException cause) implements Event {}
+    record LeadershipFailed(String family, QuorateException cause) implements Event {
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
 
     /**
      * This instance starts a run of a scheduled job.
@@ -100,10 +141,20 @@ public interface QuorateListener {
      * @param late the time since the due time, by the clock of this instance; negative if its clock is behind that of the instance that found
      *     the job due
      */
-    record JobStarted(String family, Instant dueAt, long token, Duration late) implements Event {}
+    record JobStarted(String family, Instant dueAt, long token, Duration late) implements Event {
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
 
     /** A run of a scheduled job is over, or due times were skipped. The instance that takes over reports the end of a lost run. */
-    record JobEnded(String family, JobSnapshot.Run run) implements Event {}
+    record JobEnded(String family, JobSnapshot.Run run) implements Event {
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
 
     /**
      * A configuration became current.
@@ -111,7 +162,12 @@ public interface QuorateListener {
      * @param revision its revision
      * @param origin where the watcher read it
      */
-    record ConfigAdopted(String family, long revision, ConfigSnapshot.Origin origin) implements Event {}
+    record ConfigAdopted(String family, long revision, ConfigSnapshot.Origin origin) implements Event {
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
 
     /**
      * A configuration was refused, and the last good one stays current.
@@ -120,7 +176,12 @@ public interface QuorateListener {
      * @param kept the revision that stays current; -1 if there is none
      * @param reason everything that is wrong with it. It may repeat a value, but never a secret
      */
-    record ConfigRejected(String family, long revision, long kept, String reason) implements Event {}
+    record ConfigRejected(String family, long revision, long kept, String reason) implements Event {
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
 
     /**
      * A circuit breaker has another state, as this instance sees it.
@@ -129,7 +190,12 @@ public interface QuorateListener {
      * @param reason why it changed, for people
      */
     record BreakerChanged(String family, CircuitBreaker.State from, CircuitBreaker.State to, long epoch, String reason)
-            implements Event {}
+            implements Event {
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
 
     /**
      * The calls through a circuit breaker since the last such event. There is at most one event a second, and none without a call.
@@ -139,7 +205,12 @@ public interface QuorateListener {
      * @param slow calls that took too long; each of them succeeded or failed, too
      * @param rejected calls that were not permitted
      */
-    record BreakerCalls(String family, long succeeded, long failed, long slow, long rejected) implements Event {}
+    record BreakerCalls(String family, long succeeded, long failed, long slow, long rejected) implements Event {
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
 
     /**
      * An operation on the backend ended.

@@ -1,5 +1,7 @@
 package io.quorate;
 
+import static io.quorate.spi.internal.Printable.printable;
+
 import io.quorate.spi.SessionOptions;
 import java.time.Duration;
 import java.util.Optional;
@@ -85,9 +87,10 @@ public final class QuorateOptions {
 
     @Override
     public String toString() {
-        return "QuorateOptions[ownerName=" + ownerName + ", sessionTimeout=" + sessionTimeout + ", operationTimeout="
-                + operationTimeout + ", namespace=" + namespace + ", callbackExecutor=" + callbackExecutor
-                + ", listener=" + listener + "]";
+        return printable(
+                "QuorateOptions[ownerName=" + ownerName + ", sessionTimeout=" + sessionTimeout + ", operationTimeout="
+                        + operationTimeout + ", namespace=" + namespace + ", callbackExecutor=" + callbackExecutor
+                        + ", listener=" + listener + "]");
     }
 
     /** Collects options. Not thread-safe. */

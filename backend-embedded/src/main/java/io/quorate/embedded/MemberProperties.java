@@ -5,10 +5,8 @@ import static io.quorate.spi.internal.Printable.printable;
 import io.quorate.Bytes;
 import io.quorate.embedded.transport.OwnerOnly;
 import io.quorate.embedded.transport.PeerAddress;
+import io.quorate.spi.internal.PlainText;
 import java.io.IOException;
-import java.io.Reader;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
@@ -19,7 +17,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -69,20 +66,6 @@ final class MemberProperties {
 
     private final Path file;
 
-    /** Notices a key that is there twice, of which the last would count in silence. */
-    private static final class Lines extends Properties {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        public synchronized @Nullable Object put(Object key, Object value) {
-            Object before = super.put(key, value);
-            if (before != null) {
-                throw new IllegalArgumentException(printable(key + " is there twice; leave one of the lines"));
-            }
-            return null;
-        }
-    }
-
     private MemberProperties(Path file) {
         this.file = file.toAbsolutePath();
     }
@@ -94,24 +77,17 @@ final class MemberProperties {
     }
 
     private void read() throws IOException {
-        Lines lines = new Lines();
         try {
             if (Files.size(file) > MAX_BYTES) {
                 throw refused("has more than " + MAX_BYTES + " bytes; a member needs a few lines");
             }
-            try (Reader reader = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
-                lines.load(reader);
-            }
+            PlainText.parseProperties(Files.readAllBytes(file)).forEach((key, value) -> values.put(key, value.strip()));
         } catch (NoSuchFileException e) {
             throw new IOException(
                     printable(file + " does not exist; write it as the operations page says, or name another file"), e);
-        } catch (CharacterCodingException e) {
-            throw refused("is not written in UTF-8; save it anew", e);
         } catch (IllegalArgumentException e) {
             throw told(e) ? e : refused(String.valueOf(e.getMessage()), e);
         }
-        lines.stringPropertyNames()
-                .forEach(key -> values.put(key, lines.getProperty(key).strip()));
     }
 
     private boolean told(IllegalArgumentException e) {
@@ -313,12 +289,10 @@ final class MemberProperties {
                 throw refused(names + "is too long to be the file of a key" + remedy);
             }
             byte[] secret = HexFormat.of()
-                    .parseHex(Files.readString(from, StandardCharsets.US_ASCII).strip());
+                    .parseHex(PlainText.of(Bytes.of(Files.readAllBytes(from))).strip());
             return new MemberSecurity.SharedKey(Bytes.of(secret));
         } catch (NoSuchFileException e) {
             throw new IOException(printable(file + ": " + names + "does not exist" + remedy), e);
-        } catch (CharacterCodingException e) {
-            throw refused(names + "does not hold hexadecimal digits" + remedy);
         } catch (IOException e) {
             throw new IOException(
                     printable(file + ": key.file names " + from + ", which cannot be used: " + e.getMessage()), e);

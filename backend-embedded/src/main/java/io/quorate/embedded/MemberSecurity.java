@@ -1,6 +1,7 @@
 package io.quorate.embedded;
 
 import io.quorate.Bytes;
+import io.quorate.spi.internal.Printable;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
@@ -51,6 +52,11 @@ public sealed interface MemberSecurity {
             Objects.requireNonNull(privateKey, "privateKey");
             Objects.requireNonNull(trusted, "trusted");
             principals = Map.copyOf(principals);
+        }
+
+        @Override
+        public String toString() {
+            return Printable.describe(this);
         }
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.Bytes;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
@@ -15,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member is set up as its configuration says, or is told which line is wrong. */
 class MemberOptionsTest {
@@ -54,6 +57,19 @@ class MemberOptionsTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(directory.resolve("member.properties").toString())
                 .hasMessageContainingAll(parts);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void filesMayBeginWithAByteOrderMark(Charset charset) throws IOException {
+        MemberOptions plain = load(COMPLETE);
+        Files.writeString(directory.resolve("secret"), "\uFEFF" + "0f".repeat(32) + "\r\n", charset);
+        Path file = Files.writeString(directory.resolve("member.properties"), "\uFEFF" + COMPLETE, charset);
+
+        MemberOptions marked = MemberOptions.load(file);
+
+        assertThat(marked).hasToString(plain.toString());
+        assertThat(marked.security()).isEqualTo(plain.security());
     }
 
     @Test

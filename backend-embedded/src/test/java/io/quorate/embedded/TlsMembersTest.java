@@ -71,7 +71,8 @@ class TlsMembersTest {
                 trusted.append(certificate);
             }
         }
-        Files.writeString(certificates.resolve("trusted.pem"), trusted);
+        // Some editors save a file with a byte order mark.
+        Files.writeString(certificates.resolve("trusted.pem"), "\uFEFF" + trusted);
         Files.writeString(certificates.resolve("authorities.pem"), make("authority", "authority", 365));
     }
 

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Creates ZooKeeper backends from URIs of the form
  * {@code zookeeper://host1:2181,host2:2181/namespace?connectionTimeout=5s}.
  *
- * <p>The namespace is optional. It follows the last server and applies to all of them. Write delimiters in it, such as a comma,
+ * <p>Write an IPv6 address in brackets. The namespace is optional. It follows the last server and applies to all of them. Write delimiters in it, such as a comma,
  * as percent escapes. The parameters are {@code connectionTimeout}, {@code minSessionTimeout} and {@code maxSessionTimeout},
  * with durations such as {@code 500ms}, {@code 5s}, {@code 2m} or {@code PT5S}. A URI with credentials is refused, because URIs
  * end up in logs: use {@link ZooKeeperOptions.Builder#authentication}.
@@ -73,6 +73,7 @@ public final class ZooKeeperBackendProvider implements BackendProvider {
         if (uri.getRawFragment() != null) {
             throw malformed("a fragment has no meaning");
         }
+        authority = authority.replace("%5B", "[").replace("%5D", "]");
         if (authority.indexOf('%') >= 0) {
             throw malformed("the servers must not contain percent escapes");
         }

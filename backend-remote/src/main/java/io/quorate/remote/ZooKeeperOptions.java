@@ -8,6 +8,7 @@ import io.quorate.Bytes;
 import io.quorate.Key;
 import io.quorate.spi.Capabilities;
 import io.quorate.spi.Ticker;
+import io.quorate.spi.internal.Printable;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -172,6 +173,11 @@ public final class ZooKeeperOptions {
                     throw new IllegalArgumentException("the user name must be non-empty and must not contain ':'");
                 }
             }
+
+            @Override
+            public String toString() {
+                return Printable.describe(this);
+            }
         }
 
         /** SASL, configured by the client properties and the login configuration of the virtual machine. */
@@ -238,6 +244,11 @@ public final class ZooKeeperOptions {
                 if (acl.isEmpty()) {
                     throw new IllegalArgumentException("an explicit access control list must not be empty");
                 }
+            }
+
+            @Override
+            public String toString() {
+                return Printable.describe(this);
             }
         }
     }

@@ -3,7 +3,9 @@ package io.quorate.remote;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.quorate.Backends;
 import io.quorate.Key;
+import io.quorate.spi.Backend;
 import io.quorate.spi.BackendProvider;
 import java.net.URI;
 import java.net.URLDecoder;
@@ -17,6 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ZooKeeperBackendProviderTest {
 
@@ -28,6 +31,18 @@ class ZooKeeperBackendProviderTest {
     void isFoundByTheServiceLoader() {
         assertThat(ServiceLoader.load(BackendProvider.class))
                 .anySatisfy(provider -> assertThat(provider.schemes()).containsExactly("zookeeper"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"[::1]:2181", "[::1]:2181,one:2181", "one:2181,[2001:db8::1]:2182", "[::1]:2181,[::1]:2182"})
+    void uriMayNameIpv6AddressesAmongItsServers(String servers) {
+        try (Backend backend = Backends.create("zookeeper://" + servers + "/shop?connectionTimeout=5s")) {
+            assertThat(backend).isInstanceOf(ZooKeeperBackend.class);
+        }
+        assertThat(config("zookeeper://" + servers.replace("[", "%5B").replace("]", "%5D"))
+                        .connectString())
+                .isEqualTo(servers);
     }
 
     @Test

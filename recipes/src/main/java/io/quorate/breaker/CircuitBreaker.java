@@ -176,7 +176,12 @@ public interface CircuitBreaker {
             Optional<ManualOverride> override,
             CallCounts window,
             long rejected,
-            Optional<Duration> retryAfter) {}
+            Optional<Duration> retryAfter) {
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
 
     /**
      * The numbers of calls in a period of time.
@@ -216,7 +221,12 @@ public interface CircuitBreaker {
      * @param override the override that holds now, if there is one
      */
     record Change(
-            String name, State from, State to, Authority authority, long epoch, Optional<ManualOverride> override) {}
+            String name, State from, State to, Authority authority, long epoch, Optional<ManualOverride> override) {
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
 
     /**
      * The permission to make one call. Its owner must call one of the three methods; otherwise a half-open breaker keeps the slot of the probe

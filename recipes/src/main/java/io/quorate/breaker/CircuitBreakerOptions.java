@@ -5,7 +5,7 @@ import static io.quorate.spi.internal.Printable.printable;
 import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigEntries;
 import io.quorate.internal.config.KeySpelling;
-import io.quorate.internal.config.PlainText;
+import io.quorate.spi.internal.PlainText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

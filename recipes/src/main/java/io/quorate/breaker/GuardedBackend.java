@@ -12,6 +12,7 @@ import io.quorate.spi.OpenSession;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.Ticker;
+import io.quorate.spi.internal.Printable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -130,5 +131,10 @@ public final class GuardedBackend implements Backend {
             CircuitBreaker.CallCounts window,
             long refused,
             Optional<Duration> retryAfter,
-            Optional<BackendView> members) {}
+            Optional<BackendView> members) {
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
 }

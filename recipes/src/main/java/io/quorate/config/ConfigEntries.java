@@ -1,7 +1,9 @@
 package io.quorate.config;
 
+import static io.quorate.spi.internal.Printable.printable;
+
 import io.quorate.Bytes;
-import io.quorate.internal.config.PlainText;
+import io.quorate.spi.internal.PlainText;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
@@ -102,6 +104,6 @@ public final class ConfigEntries {
     /** Names the keys and the sizes of the values. A value may be a secret that must not reach a log. */
     @Override
     public String toString() {
-        return values.toString();
+        return printable(values.toString());
     }
 }

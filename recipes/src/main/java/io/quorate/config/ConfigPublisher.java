@@ -9,6 +9,7 @@ import io.quorate.OutcomeUnknownException;
 import io.quorate.SessionId;
 import io.quorate.TimeoutExceededException;
 import io.quorate.TooLargeException;
+import io.quorate.spi.internal.Printable;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -130,7 +131,12 @@ public interface ConfigPublisher {
      * @param comment the reason, as the publisher gave it
      * @param publishedAt the time by the clock of the backend; for display
      */
-    record Publication(long revision, long number, String author, String comment, Instant publishedAt) {}
+    record Publication(long revision, long number, String author, String comment, Instant publishedAt) {
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
 
     /** The difference between two configurations. */
     record Difference(Content from, Content to) {
@@ -171,9 +177,9 @@ public interface ConfigPublisher {
         @Override
         public String toString() {
             StringBuilder lines = new StringBuilder(from.revision() + " -> " + to.revision());
-            removed().forEach(key -> lines.append("\n- ").append(key));
-            added().forEach(key -> lines.append("\n+ ").append(key));
-            modified().forEach(key -> lines.append("\n* ").append(key));
+            removed().forEach(key -> lines.append("\n- ").append(printable(key)));
+            added().forEach(key -> lines.append("\n+ ").append(printable(key)));
+            modified().forEach(key -> lines.append("\n* ").append(printable(key)));
             return lines.toString();
         }
     }

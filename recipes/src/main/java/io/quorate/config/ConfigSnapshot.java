@@ -1,5 +1,6 @@
 package io.quorate.config;
 
+import io.quorate.spi.internal.Printable;
 import java.time.Instant;
 import java.util.Set;
 
@@ -28,5 +29,10 @@ public record ConfigSnapshot<T>(T value, long revision, Origin origin, Set<Strin
         LAST_GOOD_FILE,
         /** An operator's file, which overrides single keys of the other two. */
         OVERRIDE_FILE
+    }
+
+    @Override
+    public String toString() {
+        return Printable.describe(this);
     }
 }

@@ -112,5 +112,10 @@ public interface ConfigWatcher<T> extends AutoCloseable {
         public Change {
             changedKeys = Collections.unmodifiableSet(new TreeSet<>(changedKeys));
         }
+
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
     }
 }

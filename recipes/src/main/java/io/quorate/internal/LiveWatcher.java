@@ -1,5 +1,6 @@
 package io.quorate.internal;
 
+import static io.quorate.spi.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.BackendUnavailableException;
@@ -203,7 +204,7 @@ public class LiveWatcher<T> implements Watcher<T>, Feed.Listener {
 
     @Override
     public String toString() {
-        return "watcher of " + what;
+        return printable("watcher of " + what);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.quorate.internal;
 
+import static io.quorate.spi.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.Bytes;
@@ -238,7 +239,7 @@ public final class Ownership implements LockLease {
     /** Describes what is owned, with its token. */
     @Override
     public String toString() {
-        return what + " (token " + token() + ", " + state() + ")";
+        return printable(what + " (token " + token() + ", " + state() + ")");
     }
 
     /** The session has lost its connection. Called on the lane. */

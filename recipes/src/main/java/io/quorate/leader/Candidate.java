@@ -4,6 +4,7 @@ import io.quorate.QuorateException;
 import io.quorate.Subscription;
 import io.quorate.TimeoutExceededException;
 import io.quorate.lease.QueueView;
+import io.quorate.spi.internal.Printable;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -89,7 +90,12 @@ public interface Candidate extends AutoCloseable {
          *
          * @param lastFailure why the last attempt or the last body failed, if one did
          */
-        record Joining(Optional<Throwable> lastFailure) implements State {}
+        record Joining(Optional<Throwable> lastFailure) implements State {
+            @Override
+            public String toString() {
+                return Printable.describe(this);
+            }
+        }
 
         /** It is in the queue, and others are ahead. */
         record Waiting() implements State {}
@@ -113,7 +119,12 @@ public interface Candidate extends AutoCloseable {
          *
          * @param failure the failure of the last body, if there was one
          */
-        record Ended(Optional<Throwable> failure) implements State {}
+        record Ended(Optional<Throwable> failure) implements State {
+            @Override
+            public String toString() {
+                return Printable.describe(this);
+            }
+        }
 
         /**
          * The candidate has given up, because no repetition can help. Only {@link Candidate#close()} follows.

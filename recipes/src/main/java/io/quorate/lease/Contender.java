@@ -4,6 +4,7 @@ import static io.quorate.spi.internal.Printable.printable;
 
 import io.quorate.Key;
 import io.quorate.SessionId;
+import io.quorate.spi.internal.Printable;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -41,5 +42,10 @@ public record Contender(
         EXCLUSIVE,
         /** Only exclusive ones. Several that share can hold at the same time. */
         SHARED
+    }
+
+    @Override
+    public String toString() {
+        return Printable.describe(this);
     }
 }

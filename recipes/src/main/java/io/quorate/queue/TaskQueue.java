@@ -8,6 +8,7 @@ import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.TimeoutExceededException;
 import io.quorate.TooLargeException;
+import io.quorate.spi.internal.Printable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -123,6 +124,11 @@ public interface TaskQueue {
         /** Escapes foreign text in the owner name. */
         public Task {
             consumer = consumer.map(owner -> printable(owner));
+        }
+
+        @Override
+        public String toString() {
+            return Printable.describe(this);
         }
     }
 

@@ -71,6 +71,11 @@ public record BackendView(String kind, boolean available, List<Member> members) 
                     OptionalLong.empty(),
                     Optional.empty());
         }
+
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
     }
 
     /** Copies the list of members. */
@@ -83,5 +88,10 @@ public record BackendView(String kind, boolean available, List<Member> members) 
         return members.stream()
                 .filter(member -> member.role() == Role.LEADER || member.role() == Role.STANDALONE)
                 .findFirst();
+    }
+
+    @Override
+    public String toString() {
+        return Printable.describe(this);
     }
 }

@@ -2,6 +2,7 @@ package io.quorate.spi;
 
 import io.quorate.Entry;
 import io.quorate.Key;
+import io.quorate.spi.internal.Printable;
 import java.util.List;
 
 /**
@@ -26,5 +27,10 @@ public record Listing(Key parent, boolean parentExists, List<Key> keys, List<Ent
         KEYS,
         /** Whole entries. */
         ENTRIES
+    }
+
+    @Override
+    public String toString() {
+        return Printable.describe(this);
     }
 }

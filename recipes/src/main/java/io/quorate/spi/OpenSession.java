@@ -4,6 +4,7 @@ import static io.quorate.spi.internal.Printable.printable;
 
 import io.quorate.Key;
 import io.quorate.SessionId;
+import io.quorate.spi.internal.Printable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -22,5 +23,10 @@ public record OpenSession(SessionId id, Optional<String> owner, Optional<Duratio
     public OpenSession {
         owner = owner.map(text -> printable(text));
         entries = List.copyOf(entries);
+    }
+
+    @Override
+    public String toString() {
+        return Printable.describe(this);
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.spi;
 import static io.quorate.spi.internal.Printable.printable;
 
 import io.quorate.Key;
+import io.quorate.spi.internal.Printable;
 
 /**
  * A place in a queue, as all clients see it.
@@ -33,5 +34,10 @@ public record QueueEntry(Key key, TicketName name) {
     @Override
     public int hashCode() {
         return key.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return Printable.describe(this);
     }
 }

@@ -2,6 +2,7 @@ package io.quorate.spi;
 
 import io.quorate.Entry;
 import io.quorate.Key;
+import io.quorate.spi.internal.Printable;
 import java.util.List;
 import java.util.Optional;
 
@@ -22,5 +23,10 @@ public record Snapshot(Key prefix, long revision, List<Entry> entries) {
     /** Returns the entry of a key, if it existed. Takes time linear in the size of the snapshot. */
     public Optional<Entry> entry(Key key) {
         return entries.stream().filter(entry -> entry.key().equals(key)).findFirst();
+    }
+
+    @Override
+    public String toString() {
+        return Printable.describe(this);
     }
 }

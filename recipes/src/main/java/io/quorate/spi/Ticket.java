@@ -3,6 +3,7 @@ package io.quorate.spi;
 import io.quorate.Guard;
 import io.quorate.Key;
 import io.quorate.SessionId;
+import io.quorate.spi.internal.Printable;
 import java.util.List;
 
 /**
@@ -32,5 +33,10 @@ public record Ticket(Key queue, QueueEntry place, long revision, SessionId owner
     /** Returns a guard that holds while the ticket exists. */
     public Guard guard() {
         return new Guard.HeldBy(key(), revision);
+    }
+
+    @Override
+    public String toString() {
+        return Printable.describe(this);
     }
 }

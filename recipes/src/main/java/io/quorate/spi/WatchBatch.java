@@ -2,6 +2,7 @@ package io.quorate.spi;
 
 import io.quorate.Entry;
 import io.quorate.Key;
+import io.quorate.spi.internal.Printable;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -87,6 +88,11 @@ public record WatchBatch(long revision, boolean initial, boolean gap, List<Chang
             /** Creates the change without a ticket. */
             public Removed(Key key) {
                 this(key, Optional.empty());
+            }
+
+            @Override
+            public String toString() {
+                return Printable.describe(this);
             }
         }
 

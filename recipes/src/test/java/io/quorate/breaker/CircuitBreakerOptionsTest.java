@@ -92,8 +92,7 @@ final class CircuitBreakerOptionsTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> options(Map.of(name, value)))
                 .withMessageStartingWith(name)
-                .withMessageContaining("'" + value + "'")
-                .withMessageContaining(form);
+                .withMessageEndingWith(": the value is not " + form);
     }
 
     @ParameterizedTest

@@ -139,11 +139,11 @@ final class RecordCodecTest {
                         e -> assertThat(e.problems())
                                 .containsExactlyInAnyOrder(
                                         "text: missing; it must be a text",
-                                        "flag: 'yes' is not a boolean, true or false",
-                                        "number: '3.5' is not an int",
-                                        "mode: 'append' is not one of READ_ONLY, READ_WRITE",
-                                        "buffer: '10MB!' is not a size, such as 10MiB or 4096",
-                                        "ports/1: 'x' is not an int",
+                                        "flag: the value is not a boolean, true or false",
+                                        "number: the value is not an int",
+                                        "mode: the value is not one of READ_ONLY, READ_WRITE",
+                                        "buffer: the value is not a size, such as 10MiB or 4096",
+                                        "ports/1: the value is not an int",
                                         "hosts/2: missing; elements are counted from 0",
                                         "hosts/3/name: unknown key",
                                         "pool: maxSize must be positive",
@@ -240,7 +240,7 @@ final class RecordCodecTest {
                 .hasMessageContaining("Duration");
         assertThatThrownBy(() -> ConfigCodec.ofRecord(Endless.class)).hasMessageContaining("contains itself");
         assertThatThrownBy(() -> ConfigCodec.ofRecord(WrongDefault.class))
-                .hasMessageContaining("WrongDefault.count: 'many' is not an int");
+                .hasMessageContaining("WrongDefault.count: the value is not an int");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.quorate.embedded.log;
 
 import java.util.List;
+import java.util.Locale;
 
 /** The names of the files in a data directory. */
 final class Names {
@@ -31,11 +32,11 @@ final class Names {
     private Names() {}
 
     static String segment(long firstIndex) {
-        return SEGMENT + String.format("%016x", firstIndex);
+        return SEGMENT + String.format(Locale.ROOT, "%016x", firstIndex);
     }
 
     static String snapshot(long lastIndex) {
-        return SNAPSHOT + String.format("%016x", lastIndex);
+        return SNAPSHOT + String.format(Locale.ROOT, "%016x", lastIndex);
     }
 
     static boolean isSegment(String name) {

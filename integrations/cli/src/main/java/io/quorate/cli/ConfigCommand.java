@@ -10,10 +10,10 @@ import io.quorate.config.ConfigPublisher.Publication;
 import io.quorate.config.ConfigPublisher.Status;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
+import io.quorate.spi.internal.PlainText;
 import java.io.IOException;
-import java.io.Reader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,9 +21,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -125,7 +125,7 @@ final class ConfigCommand implements Runnable {
             @Parameters(paramLabel = "NAME", description = NAME) String name,
             @Parameters(index = "1..*", arity = "0..*", paramLabel = "KEY=VALUE", description = "The keys to set.")
                     @Nullable
-                    Map<String, String> values,
+                    List<String> pairs,
             @Option(names = "--file", paramLabel = "FILE", description = "A properties file in UTF-8 with keys to set.")
                     @Nullable
                     Path file,
@@ -148,11 +148,14 @@ final class ConfigCommand implements Runnable {
                     String reason)
             throws InterruptedException, IOException {
         ConfigUpdate update =
-                document == null ? ConfigUpdate.create() : ConfigUpdate.document(Files.readString(document));
-        Map<String, String> set = new HashMap<>(file == null ? Map.of() : properties(file));
-        set.putAll(values == null ? Map.of() : values);
+                document == null ? ConfigUpdate.create() : ConfigUpdate.document(read(document, PlainText::decode));
+        Map<String, String> set = new HashMap<>(file == null ? Map.of() : read(file, PlainText::parseProperties));
+        set.putAll(values(pairs == null ? List.of() : pairs));
         update = update.setAll(set).by(author()).because(reason);
         for (String key : removed == null ? List.<String>of() : removed) {
+            if (set.containsKey(key)) {
+                throw new IllegalArgumentException(key + " is both set and removed; choose one");
+            }
             update = update.remove(key);
         }
         if (update.changes().isEmpty()) {
@@ -167,14 +170,29 @@ final class ConfigCommand implements Runnable {
         }
     }
 
-    private static Map<String, String> properties(Path file) throws IOException {
-        Properties properties = new Properties();
-        try (Reader reader = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
-            properties.load(reader);
-        }
+    private static Map<String, String> values(List<String> pairs) {
         Map<String, String> values = new HashMap<>();
-        properties.stringPropertyNames().forEach(key -> values.put(key, properties.getProperty(key)));
+        for (String pair : pairs) {
+            int equals = pair.indexOf('=');
+            if (equals < 0) {
+                throw new IllegalArgumentException("write each change as KEY=VALUE, and quote a value with spaces");
+            }
+            String key = pair.substring(0, equals);
+            if (values.put(key, pair.substring(equals + 1)) != null) {
+                throw new IllegalArgumentException(key + " is set twice; leave one of the values");
+            }
+        }
         return values;
+    }
+
+    private static <T> T read(Path file, Function<byte[], T> parser) throws IOException {
+        try {
+            return parser.apply(Files.readAllBytes(file));
+        } catch (NoSuchFileException e) {
+            throw new IOException(file + " does not exist", e);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(file + " " + e.getMessage(), e);
+        }
     }
 
     private static String author() {

@@ -4,16 +4,15 @@ import io.quorate.lease.Lease;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
  * A command that runs while a lease is held.
  *
- * <p>If no renewal proves the lease in time, the command and all processes that it has started get {@code TERM}, and {@code KILL} before the
- * proof ends. So none of them works on when another client gets the lock.
+ * <p>The run lasts until the command and all processes that it has started have ended. If no renewal proves the lease in
+ * time, they get {@code TERM}, and {@code KILL} before the proof ends. So none of them runs beside the next holder.
  */
 final class GuardedProcess {
 
@@ -22,20 +21,28 @@ final class GuardedProcess {
 
     private static final long POLL_MILLIS = 50;
 
+    /** A search for new processes is too expensive for each poll. */
+    private static final int POLLS_PER_SCAN = 20;
+
     private final Lease lease;
     private final Duration grace;
+    private final boolean ignoresBackground;
     private final PrintWriter messages;
-    private final Set<ProcessHandle> tree = new LinkedHashSet<>();
-    private boolean terminated;
+    private final ProcessTree tree = new ProcessTree();
+    private long polls;
+    private boolean isLost;
+    private boolean gotTerm;
 
     /**
      * Prepares to run a command.
      *
      * @param grace how long before the end of the proof the command gets {@code TERM}
+     * @param ignoresBackground whether a command that ends by itself may leave processes behind
      */
-    GuardedProcess(Lease lease, Duration grace, PrintWriter messages) {
+    GuardedProcess(Lease lease, Duration grace, boolean ignoresBackground, PrintWriter messages) {
         this.lease = lease;
         this.grace = grace;
+        this.ignoresBackground = ignoresBackground;
         this.messages = messages;
     }
 
@@ -43,59 +50,79 @@ final class GuardedProcess {
     int run(List<String> command, Signals signals) throws InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
         builder.environment().put("QUORATE_TOKEN", Long.toString(lease.token()));
-        Process process;
-        try {
-            process = builder.start();
+        signals.beginQueueing();
+        try (Watchdog watchdog = Watchdog.start(tree)) {
+            Process process = tree.start(builder);
+            watchdog.watch(tree.running());
+            awaitCommand(process, signals, watchdog);
+            awaitBackground(gotTerm || process.exitValue() > Signals.STATUS_BASE, signals, watchdog);
+            return isLost ? QuorateCommand.LOST : process.exitValue();
         } catch (IOException e) {
-            messages.println("quorate: " + Output.escaped(String.valueOf(e.getMessage())));
+            report(String.valueOf(e.getMessage()));
             return QuorateCommand.NOT_FOUND;
+        } catch (InterruptedException | RuntimeException e) {
+            // The caller releases the lease next.
+            tree.scan().forEach(ProcessHandle::destroyForcibly);
+            throw e;
         }
-        signals.passTo(process);
-        tree.add(process.toHandle());
-        while (!process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS) || isLeftBehind()) {
-            Duration left = lease.remaining();
-            if (left.compareTo(KILL_MARGIN) < 0) {
-                kill();
-            } else if (left.compareTo(grace) < 0) {
-                terminate(left);
+    }
+
+    private void awaitCommand(Process process, Signals signals, Watchdog watchdog) throws InterruptedException {
+        while (!process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+            poll(watchdog);
+            Optional<Signals.Signal> signal = signals.poll();
+            if (signal.isPresent()) {
+                // The signal may end a shell, whose children then have no parent to be found by.
+                watchdog.watch(tree.scan());
+                gotTerm |= signal.get().isTerm();
+                signal.get().forwardTo(process);
             }
         }
-        return terminated ? QuorateCommand.LOST : process.exitValue();
     }
 
-    /** Returns whether the command has ended by the signal, and left processes that have not. */
-    private boolean isLeftBehind() throws InterruptedException {
-        if (!terminated || tree.stream().noneMatch(ProcessHandle::isAlive)) {
-            return false;
+    /** Waits for the processes that the command has left behind. They get {@code TERM} if it was stopped. */
+    private void awaitBackground(boolean wasStopped, Signals signals, Watchdog watchdog) throws InterruptedException {
+        List<ProcessHandle> left = tree.scan();
+        if (left.isEmpty() || (ignoresBackground && !wasStopped && !isLost)) {
+            return;
         }
-        Thread.sleep(POLL_MILLIS);
-        return true;
+        watchdog.watch(left);
+        if (wasStopped && !isLost) {
+            left.forEach(ProcessHandle::destroy);
+        } else if (!isLost) {
+            report("the command has ended; the lock is held until its background processes " + left + " end");
+        }
+        while (!tree.running().isEmpty() || !tree.scan().isEmpty()) {
+            Thread.sleep(POLL_MILLIS);
+            poll(watchdog);
+            if (signals.poll().isPresent()) {
+                tree.scan().forEach(ProcessHandle::destroy);
+            }
+        }
     }
 
-    private void terminate(Duration left) {
-        if (!terminated) {
-            terminated = true;
-            messages.println("quorate: the lock will be lost in " + left.toMillis() + " ms; the command is stopped");
-            messages.flush();
-            lookForDescendants();
-            tree.forEach(ProcessHandle::destroy);
+    private void poll(Watchdog watchdog) {
+        Duration left = lease.remaining();
+        if (left.compareTo(KILL_MARGIN) < 0) {
+            tree.scan().forEach(ProcessHandle::destroyForcibly);
+            markLost("the lock is lost; the command is killed");
+        } else if (left.compareTo(grace) < 0 && !isLost) {
+            tree.scan().forEach(ProcessHandle::destroy);
+            markLost("the lock will be lost in " + left.toMillis() + " ms; the command is stopped");
+        } else if (polls++ % POLLS_PER_SCAN == 0) {
+            watchdog.watch(tree.scan());
         }
     }
 
-    private void kill() {
-        if (!terminated) {
-            messages.println("quorate: the lock is lost; the command is killed");
-            messages.flush();
+    private void markLost(String message) {
+        if (!isLost) {
+            isLost = true;
+            report(message);
         }
-        terminated = true;
-        lookForDescendants();
-        tree.forEach(ProcessHandle::destroyForcibly);
     }
 
-    /** Notes all processes below those that are known. A process that has lost its parent stays known. */
-    private void lookForDescendants() {
-        for (ProcessHandle known : List.copyOf(tree)) {
-            known.descendants().forEach(tree::add);
-        }
+    private void report(String message) {
+        messages.println("quorate: " + Output.escaped(message));
+        messages.flush();
     }
 }

@@ -4,13 +4,20 @@ import io.quorate.Quorate;
 import io.quorate.TimeoutExceededException;
 import io.quorate.lease.Lease;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Stack;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.IParameterConsumer;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
 
 /** A subcommand that runs a command while it holds something. */
 abstract class HoldingCommand implements Callable<Integer> {
@@ -19,6 +26,10 @@ abstract class HoldingCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init")
     private QuorateCommand parent;
 
+    @Spec
+    @SuppressWarnings("NullAway.Init")
+    private CommandSpec spec;
+
     @Parameters(index = "0", paramLabel = "NAME", description = "The name, such as orders/42.")
     private String name = "";
 
@@ -26,6 +37,7 @@ abstract class HoldingCommand implements Callable<Integer> {
             index = "1..*",
             arity = "1..*",
             paramLabel = "COMMAND",
+            parameterConsumer = RemainingArguments.class,
             description =
                     "The command and its arguments, after --. It runs without a shell, with the fencing token in QUORATE_TOKEN.")
     private List<String> command = List.of();
@@ -44,6 +56,26 @@ abstract class HoldingCommand implements Callable<Integer> {
                     "How long the command has to end after TERM if the lock is about to be lost. The default is ${DEFAULT-VALUE}.")
     private Duration grace = Duration.ZERO;
 
+    @Option(
+            names = "--ignore-background",
+            description =
+                    "Releases as soon as the command ends by itself, even if it leaves processes such as a daemon.")
+    private boolean ignoresBackground;
+
+    /** Keeps the parser from taking an argument of the command, such as {@code --json}, for an option of its own. */
+    static final class RemainingArguments implements IParameterConsumer {
+
+        @Override
+        @SuppressWarnings("JdkObsolete") // The interface of picocli has it.
+        public void consumeParameters(Stack<String> arguments, ArgSpec parameter, CommandSpec command) {
+            List<String> remaining = new ArrayList<>();
+            while (!arguments.isEmpty()) {
+                remaining.add(arguments.pop());
+            }
+            parameter.setValue(remaining);
+        }
+    }
+
     /**
      * Waits until this process holds it.
      *
@@ -56,6 +88,7 @@ abstract class HoldingCommand implements Callable<Integer> {
 
     @Override
     public final Integer call() throws InterruptedException {
+        refuseAmbiguousOptions();
         // Each renewal proves the lock for nearly half of the session time-out, and comes after a sixth of it.
         Duration longest = parent.sessionTimeout().dividedBy(4);
         if (grace.compareTo(longest) > 0) {
@@ -70,7 +103,8 @@ abstract class HoldingCommand implements Callable<Integer> {
                     parent.messages().println("quorate: '" + Output.escaped(name) + "' is not free");
                     return QuorateCommand.NOT_ACQUIRED;
                 }
-                return new GuardedProcess(lease.get(), grace, parent.messages()).run(command, signals);
+                return new GuardedProcess(lease.get(), grace, ignoresBackground, parent.messages())
+                        .run(command, signals);
             } catch (TimeoutExceededException e) {
                 parent.messages().println("quorate: " + Output.escaped(String.valueOf(e.getMessage())));
                 return QuorateCommand.NOT_ACQUIRED;
@@ -79,6 +113,20 @@ abstract class HoldingCommand implements Callable<Integer> {
                     throw e;
                 }
                 return signals.exitStatus();
+            }
+        }
+    }
+
+    /** Without {@code --}, an option after the name of the command may be meant for either program. */
+    private void refuseAmbiguousOptions() {
+        List<String> all = spec.commandLine().getParseResult().originalArgs();
+        if (all.subList(0, all.size() - command.size()).contains("--")) {
+            return;
+        }
+        for (String argument : command) {
+            if (argument.startsWith("-")) {
+                throw new ParameterException(
+                        spec.commandLine(), "'" + argument + "' is ambiguous; write -- before the command to run");
             }
         }
     }

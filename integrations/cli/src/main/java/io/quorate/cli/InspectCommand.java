@@ -34,7 +34,10 @@ final class InspectCommand implements Callable<Integer> {
         try (Signals signals = new Signals();
                 Quorate quorate = parent.open();
                 Inspector inspector = Inspector.start(quorate, options)) {
-            parent.output().line(inspector.uri().toString(), inspector.uri().toString());
+            parent.output()
+                    .line(
+                            inspector.operatorUri().toString(),
+                            inspector.operatorUri().toString());
             signals.await();
         }
         return 0;

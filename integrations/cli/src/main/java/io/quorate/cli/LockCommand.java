@@ -10,7 +10,8 @@ import picocli.CommandLine.Command;
 /** Runs a command while it holds a lock. */
 @Command(
         name = "lock",
-        description = "Runs a command while this process holds a lock, and releases the lock when the command ends.",
+        description =
+                "Runs a command while this process holds a lock, and releases the lock when all its processes have ended.",
         footer = {
             "",
             "Exit status: that of the command; 123 if the lock was lost and the command was stopped, 124 if the lock was not free in time,"

@@ -9,8 +9,9 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
@@ -113,11 +114,25 @@ public final class QuorateCommand implements Runnable {
     /** Runs the command and ends the process with its exit status. */
     public static void main(String[] args) {
         CommandLine line = commandLine(Quorate::open);
+        if (Charset.defaultCharset().equals(StandardCharsets.US_ASCII)) {
+            // Cron and systemd set no locale, and Java would print a question mark for each other character.
+            line.setOut(new PrintWriter(System.out, true, StandardCharsets.UTF_8));
+        }
         line.setExecutionStrategy(parsed -> {
+            refuseUndecodable(parsed);
             configureLog(parsed);
             return new RunLast().execute(parsed);
         });
         System.exit(line.execute(args));
+    }
+
+    /** Java replaces bytes that are no text in the locale, so that a command or a value would change in silence. */
+    private static void refuseUndecodable(ParseResult parsed) {
+        if (parsed.originalArgs().stream().anyMatch(argument -> argument.contains("\uFFFD"))) {
+            throw new ParameterException(
+                    parsed.commandSpec().commandLine(),
+                    "an argument is not valid text in this locale; write it in UTF-8 and set LC_ALL=C.UTF-8");
+        }
     }
 
     /** Chooses what is logged, unless the user has set a level. Called before there is a logger. */
@@ -137,16 +152,13 @@ public final class QuorateCommand implements Runnable {
 
     static CommandLine commandLine(Opener opener) {
         CommandLine line = new CommandLine(new QuorateCommand(opener));
+        // By default, picocli replaces an argument such as @body.json by the words in that file.
+        line.setExpandAtFiles(false);
         line.registerConverter(Duration.class, Times::parse);
         line.registerConverter(Mode.class, QuorateCommand::mode);
         line.setParameterExceptionHandler((e, args) -> {
             CommandLine wrong = e.getCommandLine();
-            boolean isOptionOfCommand = e instanceof UnmatchedArgumentException
-                    && wrong.getCommand() instanceof HoldingCommand
-                    && !List.of(args).contains("--");
-            wrong.getErr()
-                    .println("quorate: " + Output.escaped(String.valueOf(e.getMessage()))
-                            + (isOptionOfCommand ? "; write -- before the command to run" : ""));
+            wrong.getErr().println("quorate: " + Output.escaped(String.valueOf(e.getMessage())));
             boolean unused = UnmatchedArgumentException.printSuggestions(e, wrong.getErr());
             wrong.getErr().println("'" + wrong.getCommandSpec().qualifiedName() + " --help' shows the usage");
             return FAILED;

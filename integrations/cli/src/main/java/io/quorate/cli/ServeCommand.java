@@ -61,7 +61,7 @@ final class ServeCommand implements Callable<Integer> {
                 Quorate quorate = Quorate.open(ensemble.backend());
                 Inspector inspector = Inspector.start(quorate, options)) {
             parent.output().line("clients: zookeeper://" + clients.connectString(), clients.connectString());
-            parent.messages().println("inspector: " + inspector.uri());
+            parent.messages().println("inspector: " + inspector.operatorUri());
             parent.messages().flush();
             signals.await();
         }

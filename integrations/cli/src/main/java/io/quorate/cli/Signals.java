@@ -1,27 +1,60 @@
 package io.quorate.cli;
 
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
-import java.nio.channels.FileChannel;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the signals of this process on to the command that it runs. Before there is a command, a signal ends the wait.
+ * Receives the signals of this process. Before there is a command, a signal ends the wait. Afterwards it is queued.
  *
- * <p>A terminal sends {@code INT} and {@code HUP} to all processes in the foreground, so that the command has them already.
+ * <p>A terminal sends {@code INT} and {@code HUP} to the whole process group, and the command must not get them twice.
+ * Java does not report the sender of a signal. So an idle {@code cat} runs in the group as a witness: if the signal ends
+ * the witness, the command has received it, too.
  */
 final class Signals implements AutoCloseable {
 
+    /** The exit status of a process that a signal has ended is this plus the number of the signal. */
+    static final int STATUS_BASE = 128;
+
     private static final Map<String, Integer> NUMBERS = Map.of("HUP", 1, "INT", 2, "TERM", 15);
 
+    /** How long the witness has to end. If it takes longer, the command gets the signal twice. */
+    private static final long WITNESS_MILLIS = 300;
+
+    /** A signal that arrived while a command ran. */
+    record Signal(String name, boolean reachedGroup) {
+
+        boolean isTerm() {
+            return name.equals("TERM");
+        }
+
+        /** Sends the signal to a process, unless the process has received it as a member of the group. */
+        void forwardTo(Process process) {
+            if (isTerm()) {
+                process.destroy();
+            } else if (!reachedGroup) {
+                try {
+                    // Java itself can send TERM and KILL only.
+                    new ProcessBuilder("sh", "-c", "kill -s " + name + " " + process.pid()).start();
+                } catch (IOException e) {
+                    process.destroy();
+                }
+            }
+        }
+    }
+
     private final Thread waiting = Thread.currentThread();
-    private final boolean hasTerminal = hasTerminal();
-    private @Nullable Process command;
+    private final Queue<Signal> queue = new ConcurrentLinkedQueue<>();
+    private boolean isQueueing;
+    private @Nullable Process witness;
     private int received;
 
     /** Begins to receive signals. Called by the thread that waits for the lock. */
@@ -46,52 +79,69 @@ final class Signals implements AutoCloseable {
 
     /** Returns the exit status of a process that the first signal has ended. */
     synchronized int exitStatus() {
-        return 128 + received;
+        return STATUS_BASE + received;
     }
 
-    /** Passes signals on to a command, also one that arrived while the command was started. */
-    synchronized void passTo(Process process) {
-        command = process;
+    /**
+     * Queues all further signals for {@link #poll}.
+     *
+     * @throws InterruptedException if a signal has arrived already, so that the command must not start
+     */
+    synchronized void beginQueueing() throws InterruptedException {
         if (received != 0) {
             boolean unused = Thread.interrupted();
-            process.destroy();
+            throw new InterruptedException();
         }
+        isQueueing = true;
+        startWitness();
     }
 
-    private synchronized @Nullable Object receive(String name) {
-        Process running = command;
-        if (running == null) {
+    /** Removes and returns the oldest queued signal. Never blocks. */
+    Optional<Signal> poll() {
+        return Optional.ofNullable(queue.poll());
+    }
+
+    private synchronized @Nullable Object receive(String name) throws InterruptedException {
+        if (!isQueueing) {
             received = NUMBERS.getOrDefault(name, 0);
             waiting.interrupt();
         } else if (name.equals("TERM")) {
-            running.destroy();
-        } else if (!hasTerminal) {
-            send(name, running);
+            queue.add(new Signal(name, false));
+        } else {
+            boolean hasEnded = witness != null && witness.waitFor(WITNESS_MILLIS, TimeUnit.MILLISECONDS);
+            queue.add(new Signal(name, hasEnded && endedBy(name)));
+            if (hasEnded) {
+                startWitness();
+            }
         }
         return null;
     }
 
-    private static void send(String name, Process process) {
+    private boolean endedBy(String name) {
+        return witness != null && witness.exitValue() == STATUS_BASE + NUMBERS.getOrDefault(name, 0);
+    }
+
+    private void startWitness() {
         try {
-            // Java itself can send TERM and KILL only.
-            new ProcessBuilder("sh", "-c", "kill -s " + name + " " + process.pid()).start();
+            // It reads from a pipe, and so ends with this process.
+            witness = new ProcessBuilder("cat").redirectOutput(Redirect.DISCARD).start();
         } catch (IOException e) {
-            process.destroy();
+            witness = null;
         }
     }
 
-    private static boolean hasTerminal() {
-        try (FileChannel terminal = FileChannel.open(Path.of("/dev/tty"), StandardOpenOption.READ)) {
-            return terminal.isOpen();
-        } catch (IOException e) {
-            return false;
+    private void stopWitness() {
+        if (witness != null) {
+            witness.destroy();
+            witness = null;
         }
     }
 
     /** Gives the signals back to the JVM. */
     @Override
-    public void close() {
+    public synchronized void close() {
         NUMBERS.keySet().forEach(name -> handle(name, null));
+        stopWitness();
     }
 
     /**

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ final class GuardedProcessTest {
 
     private final StringWriter messages = new StringWriter();
     private final ProvenLease lease = new ProvenLease();
+    private boolean ignoresBackground;
 
     /** A lease that is proven for a time that the test sets. */
     private static final class ProvenLease implements Lease {
@@ -81,7 +83,8 @@ final class GuardedProcessTest {
 
     private int run(String... command) throws InterruptedException {
         try (Signals signals = new Signals()) {
-            return new GuardedProcess(lease, GRACE, new PrintWriter(messages)).run(List.of(command), signals);
+            return new GuardedProcess(lease, GRACE, ignoresBackground, new PrintWriter(messages))
+                    .run(List.of(command), signals);
         }
     }
 
@@ -101,7 +104,12 @@ final class GuardedProcessTest {
     private Optional<ProcessHandle> noted(String file) throws IOException {
         return ProcessHandle.of(
                         Long.parseLong(Files.readString(directory.resolve(file)).strip()))
-                .filter(ProcessHandle::isAlive);
+                .filter(GuardedProcessTest::runs);
+    }
+
+    /** A zombie has no command. */
+    static boolean runs(ProcessHandle process) {
+        return process.isAlive() && process.info().command().isPresent();
     }
 
     @Test
@@ -161,5 +169,39 @@ final class GuardedProcessTest {
 
         assertThat(noted("child")).isEmpty();
         assertThat(messages.toString()).contains("the lock is lost");
+    }
+
+    /** The subshell ends at once, so that the process is no descendant of the command. */
+    @Test
+    void runLastsUntilBackgroundProcessesHaveEnded() throws Exception {
+        String script = "(until [ -e $1/go ]; do sleep 0.02; done && echo >$1/end &); exit 3";
+        FutureTask<Integer> status = new FutureTask<>(() -> run("sh", "-c", script, "sh", directory.toString()));
+        new Thread(status).start();
+
+        await().atMost(PATIENCE).until(() -> messages.toString().contains("background processes"));
+        assertThat(status).isNotDone();
+        Files.createFile(directory.resolve("go"));
+
+        assertThat(status.get()).isEqualTo(3);
+        assertThat(directory.resolve("end")).exists();
+    }
+
+    @Test
+    void orphanIsKilledIfTheLeaseIsLost() throws Exception {
+        String script = "(setsid sleep 600 & echo $! >$1/child); echo >$1/ready; sleep 600";
+
+        assertThat(runUntilReady(script, Duration.ZERO)).isEqualTo(QuorateCommand.LOST);
+
+        assertThat(noted("child")).isEmpty();
+    }
+
+    @Test
+    void daemonRunsOnIfTheBackgroundIsIgnored() throws Exception {
+        ignoresBackground = true;
+
+        assertThat(run("sh", "-c", "sleep 600 & echo $! >$1/child", "sh", directory.toString()))
+                .isZero();
+
+        assertThat(noted("child").orElseThrow().destroyForcibly()).isTrue();
     }
 }

@@ -8,6 +8,7 @@ import io.quorate.Quorate;
 import io.quorate.Subscription;
 import io.quorate.Watcher;
 import io.quorate.breaker.CircuitBreaker;
+import io.quorate.config.ConfigEntries;
 import io.quorate.config.ConfigOptions;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.EnsembleMember;
@@ -23,11 +24,13 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -150,6 +153,58 @@ final class QuorateCommandTest {
 
         assertThat(status.get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo(QuorateCommand.LOST);
         assertThat(err).contains("the lock is lost");
+    }
+
+    @Test
+    void argumentsReachTheCommandUnchanged() throws Exception {
+        String file = "@" + Files.writeString(directory.resolve("body.json"), "two words");
+        Path seen = directory.resolve("seen");
+        List<String> arguments = List.of(file, "@" + file, "--json", "-h", "--", "${env:HOME}", "\"quoted\"", "");
+        List<String> line =
+                new ArrayList<>(List.of("lock", "x", "--", "sh", "-c", "printf '%s\\n' \"$@\" >$0", seen.toString()));
+        line.addAll(arguments);
+
+        assertThat(runHere(line.toArray(String[]::new))).isZero();
+
+        assertThat(Files.readAllLines(seen)).isEqualTo(arguments);
+    }
+
+    @Test
+    void optionAfterTheCommandIsNotTakenInSilence() {
+        for (String option : List.of("--json", "--help", "--wait=1s")) {
+            assertThat(runHere("lock", "x", "true", option)).isEqualTo(QuorateCommand.FAILED);
+            assertThat(err).contains(option, "write -- before");
+        }
+        assertThat(runHere("lock", "x", "test", "a")).isZero();
+    }
+
+    @Test
+    void publishRefusesAKeyWithTwoMeanings() throws Exception {
+        Path twice = Files.writeString(directory.resolve("twice"), "limit=1\nlimit=2\n");
+        for (List<String> rest : List.of(
+                List.of("--file", twice.toString()),
+                List.of("limit=1", "limit=2"),
+                List.of("limit=1", "--remove=limit"))) {
+            assertThat(runHere("config", "publish", "shop", rest.get(0), rest.get(1)))
+                    .isEqualTo(QuorateCommand.FAILED);
+            assertThat(err).contains("limit is ");
+        }
+        assertThat(client.configPublisher("shop").current().revision()).isZero();
+    }
+
+    @Test
+    void publishReadsFilesWithAByteOrderMark() throws Exception {
+        Path file = Files.writeString(directory.resolve("marked"), "\uFEFFcity=Köln \r\n", StandardCharsets.UTF_16LE);
+
+        assertThat(runHere("config", "publish", "keys", "--file", file.toString()))
+                .isZero();
+        assertThat(runHere("config", "publish", "whole", "--document", file.toString()))
+                .isZero();
+
+        assertThat(client.configPublisher("keys").current().entries().text("city"))
+                .contains("Köln");
+        assertThat(client.configPublisher("whole").current().entries().text(ConfigEntries.DOCUMENT))
+                .contains("city=Köln \r\n");
     }
 
     @Test

@@ -2,10 +2,12 @@ package io.quorate.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.Quorate;
 import io.quorate.lock.LockLease;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -32,6 +34,8 @@ final class QuorateProcessTest {
     /** Far more than it takes, because other builds may keep the processors busy. */
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
+    private static final int CTRL_C = 3;
+
     @TempDir
     @SuppressWarnings("NullAway.Init")
     Path directory;
@@ -51,7 +55,13 @@ final class QuorateProcessTest {
     }
 
     private Process script(String script) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder("sh", "-c", script, "sh", directory.toString()).inheritIO();
+        return script(script, Redirect.INHERIT);
+    }
+
+    private Process script(String script, Redirect input) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder("sh", "-c", script, "sh", directory.toString())
+                .inheritIO()
+                .redirectInput(input);
         builder.environment()
                 .put(
                         "QUORATE",
@@ -114,6 +124,80 @@ final class QuorateProcessTest {
         }
     }
 
+    @Test
+    void lockIsHeldUntilTheProgramOfAStoppedScriptEnds() throws Exception {
+        Files.writeString(
+                directory.resolve("program"),
+                "trap 'echo >$1/TERM' TERM; echo >$1/ready; until [ -e $1/go ]; do sleep 0.02; done");
+        Process holder = script("exec $QUORATE lock script -- sh -c 'sh $0/program $0; true' $1");
+        awaitFile("ready");
+        try (Quorate quorate = Quorate.open(uri())) {
+            holder.destroy();
+
+            awaitFile("TERM");
+            assertThat(quorate.lock("script").tryAcquire()).isEmpty();
+            Files.createFile(directory.resolve("go"));
+            assertThat(holder.waitFor()).isEqualTo(128 + 15);
+            assertThat(quorate.lock("script").tryAcquire()).isPresent();
+        }
+    }
+
+    @Test
+    void commandDiesIfQuorateIsKilled() throws Exception {
+        Process holder =
+                script("exec $QUORATE lock killed -- sh -c 'sleep 600 & echo $! >$0/child; echo >$0/ready; wait' $1");
+        awaitFile("ready");
+        ProcessHandle child = ProcessHandle.of(Long.parseLong(
+                        Files.readString(directory.resolve("child")).strip()))
+                .orElseThrow();
+
+        holder.destroyForcibly();
+
+        await().atMost(PATIENCE).until(() -> !GuardedProcessTest.runs(child));
+    }
+
+    /** The program {@code script} provides the terminal, and {@code env} undoes what a background job ignores. */
+    @Test
+    void commandGetsEachSignalOnceUnderATerminal() throws Exception {
+        assumeTrue(script("script -qec true /dev/null </dev/null").waitFor() == 0, "script of util-linux is missing");
+        Path received = directory.resolve("received");
+        Files.writeString(
+                directory.resolve("program"),
+                "for s in HUP INT; do trap \"echo $s >>$1/received\" $s; done; trap 'exit 5' TERM;"
+                        + " echo $PPID >$1/pid; : >$1/received; while :; do sleep 0.02; done");
+        Process terminal = script(
+                "SHELL=/bin/sh exec script -qec \"exec env --default-signal $QUORATE lock tty -- sh $1/program $1\" /dev/null >/dev/null",
+                Redirect.PIPE);
+        awaitFile("received");
+        String pid = Files.readString(directory.resolve("pid")).strip();
+
+        terminal.getOutputStream().write(CTRL_C);
+        terminal.getOutputStream().flush();
+        List<String> expected = new ArrayList<>(List.of("INT"));
+        await().atMost(PATIENCE).until(() -> Files.readAllLines(received).equals(expected));
+        for (String signal : List.of("HUP", "INT")) {
+            script("kill -s " + signal + " " + pid).waitFor();
+            expected.add(signal);
+            await().atMost(PATIENCE).until(() -> Files.readAllLines(received).equals(expected));
+        }
+
+        script("kill " + pid).waitFor();
+        assertThat(terminal.waitFor()).isEqualTo(5);
+        assertThat(Files.readAllLines(received)).isEqualTo(expected);
+    }
+
+    @Test
+    void argumentThatTheLocaleCannotDecodeIsRefused() throws Exception {
+        Process process = script("LC_ALL=C $QUORATE lock locale -- touch \"$1/$(printf '\\303\\244')\" 2>$1/error");
+
+        assertThat(process.waitFor()).isEqualTo(QuorateCommand.FAILED);
+        assertThat(directory.resolve("error")).content().contains("LC_ALL=C.UTF-8");
+    }
+
+    private void awaitFile(String name) {
+        await().atMost(PATIENCE).until(() -> Files.exists(directory.resolve(name)));
+    }
+
     /**
      * Returns whether this process was started in the background of a script, or by {@code nohup}: its children ignore the signal as well, and cannot
      * change that.
@@ -135,12 +219,9 @@ final class QuorateProcessTest {
         for (String command : List.of("inspect --port 0", "serve $1/data --port 0 --inspector-port 0")) {
             Process server = script("exec $QUORATE " + command + " --actions >$1/log 2>&1");
             await().atMost(PATIENCE)
-                    .until(() -> Files.exists(log) && Files.readString(log).matches("(?s).*http://\\S+/\\s.*"));
+                    .until(() -> Files.exists(log) && Files.readString(log).matches("(?s).*#token=\\S+\\s.*"));
             URI page = URI.create(find("http://\\S+/", Files.readString(log)));
-            String token = find(
-                    "(?<=name=\"token\" content=\")[^\"]+",
-                    http.send(HttpRequest.newBuilder(page).build(), HttpResponse.BodyHandlers.ofString())
-                            .body());
+            String token = find("(?<=#token=)\\S+", Files.readString(log));
 
             HttpResponse<String> answer = http.send(
                     HttpRequest.newBuilder(page.resolve("api/act"))

@@ -4,18 +4,14 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.quorate.Bytes;
 import io.quorate.Quorate;
+import io.quorate.spi.internal.EscapingLogger;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.Optional;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A web page that shows who holds which lock and who waits, who leads, which instance runs which configuration, and how the members are.
@@ -25,15 +21,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class Inspector implements AutoCloseable {
 
-    private static final Logger log = LoggerFactory.getLogger(Inspector.class);
-
-    private static final int THREADS = 4;
+    private static final Logger log = EscapingLogger.of(Inspector.class);
 
     /** Far above the length of any request of the page. */
     private static final int LONGEST_BODY = 64 << 10;
 
     private final HttpServer server;
-    private final ExecutorService threads;
+    private final RequestThreads threads = new RequestThreads();
     private final Observatory observatory;
     private final Site site;
 
@@ -41,12 +35,6 @@ public final class Inspector implements AutoCloseable {
         this.server = server;
         this.observatory = new Observatory(quorate);
         this.site = new Site(quorate, observatory, server.getAddress().getPort(), options.actions());
-        AtomicInteger number = new AtomicInteger();
-        this.threads = Executors.newFixedThreadPool(THREADS, task -> {
-            Thread thread = new Thread(task, "quorate-inspector-" + number.incrementAndGet());
-            thread.setDaemon(true);
-            return thread;
-        });
     }
 
     /**
@@ -85,19 +73,31 @@ public final class Inspector implements AutoCloseable {
         }
     }
 
-    /** Returns the address of the page. */
+    /** Returns the address of the page. It contains no secret, and a page that was opened by it only shows. */
     public URI uri() {
         return URI.create("http://localhost:" + server.getAddress().getPort() + "/");
+    }
+
+    /**
+     * Returns the address of the page with the token that actions need. Without {@linkplain
+     * InspectorOptions.Builder#actions actions}, it equals {@link #uri}.
+     *
+     * <p>Treat it as a password. The inspector neither logs the token nor sends it in a response, and each start creates
+     * a new one.
+     */
+    public URI operatorUri() {
+        return site.token().map(token -> uri().resolve("#token=" + token)).orElseGet(this::uri);
     }
 
     private void serve(HttpExchange exchange) throws IOException {
         try (exchange) {
             Bytes body = Bytes.of(exchange.getRequestBody().readNBytes(LONGEST_BODY));
-            Site.Response response = site.answer(new Site.Request(
+            Site.Request request = new Site.Request(
                     exchange.getRequestMethod(),
                     exchange.getRequestURI(),
                     name -> Optional.ofNullable(exchange.getRequestHeaders().getFirst(name)),
-                    body));
+                    body);
+            Site.Response response = threads.withoutEviction(() -> site.answer(request));
             response.headers().forEach(exchange.getResponseHeaders()::set);
             byte[] content = response.body().toByteArray();
             exchange.sendResponseHeaders(response.status(), content.length == 0 ? -1 : content.length);
@@ -109,12 +109,7 @@ public final class Inspector implements AutoCloseable {
     @Override
     public void close() {
         server.stop(0);
-        threads.shutdownNow();
-        try {
-            boolean unused = threads.awaitTermination(5, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        threads.close();
         observatory.close();
     }
 }

@@ -52,7 +52,10 @@ public final class InspectorOptions {
             return this;
         }
 
-        /** Sets whether the page can change something, such as evict a holder. By default it only shows. */
+        /**
+         * Sets whether the page can change something, such as evict a holder. By default it only shows. Actions need
+         * the token in {@link Inspector#operatorUri}.
+         */
         public Builder actions(boolean value) {
             this.actions = value;
             return this;

@@ -24,7 +24,8 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * Answers the requests of the page. It knows nothing of the server that receives them.
  *
- * <p>A page of another site can make a browser send requests here, but it cannot set the host, and it does not know the token that an action needs.
+ * <p>A page of another site can make a browser send requests here, but it cannot set the host. An action needs
+ * the token, which no response contains: any user of this machine can ask for the page.
  */
 final class Site {
 
@@ -58,6 +59,11 @@ final class Site {
         this.token = Base64.getUrlEncoder().withoutPadding().encodeToString(random);
         this.facts = new Facts(quorate, observatory, actions);
         this.actions = actions ? Optional.of(new Actions(quorate, observatory)) : Optional.empty();
+    }
+
+    /** Returns the token that an action needs, or empty if there are no actions. */
+    Optional<String> token() {
+        return actions.map(allowed -> token);
     }
 
     Response answer(Request request) {
@@ -94,16 +100,17 @@ final class Site {
     }
 
     private Response act(Request request) throws InterruptedException {
-        boolean isFromPage = request.header()
+        if (actions.isEmpty()) {
+            return json(403, Map.of("error", "this inspector only shows; start it with actions(true) or --actions"));
+        }
+        boolean hasToken = request.header()
                 .apply("X-Quorate-Token")
                 .filter(sent -> MessageDigest.isEqual(
                         sent.getBytes(StandardCharsets.UTF_8), token.getBytes(StandardCharsets.UTF_8)))
                 .isPresent();
-        if (!isFromPage) {
-            return json(403, Map.of("error", "only the page itself can act; load it again"));
-        }
-        if (actions.isEmpty()) {
-            return json(403, Map.of("error", "this inspector only shows; start it with actions(true) or --actions"));
+        if (!hasToken) {
+            return json(
+                    403, Map.of("error", "open the address with the token that the inspector gave at its last start"));
         }
         Map<String, String> order = new HashMap<>();
         JSON.readTree(request.body().utf8())
@@ -118,13 +125,7 @@ final class Site {
             if (in == null) {
                 throw new IllegalStateException(name + " is missing in the jar");
             }
-            byte[] content = in.readAllBytes();
-            if (path.equals("/")) {
-                content = new String(content, StandardCharsets.UTF_8)
-                        .replace("TOKEN", token)
-                        .getBytes(StandardCharsets.UTF_8);
-            }
-            return response(200, FILES.getOrDefault(path, "text/plain"), content);
+            return response(200, FILES.getOrDefault(path, "text/plain"), in.readAllBytes());
         } catch (IOException e) {
             throw new IllegalStateException("reading " + name + " failed", e);
         }

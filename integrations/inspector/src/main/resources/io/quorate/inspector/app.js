@@ -36,9 +36,20 @@ function go(change, replace) {
   }
 }
 
+const token = () => sessionStorage.getItem('token');
+
+/** Moves the token for actions out of the address, so that a pasted link does not contain it. */
+function keepToken() {
+  const given = new URLSearchParams(location.hash.slice(1)).get('token');
+  if (!given) return;
+  sessionStorage.setItem('token', given);
+  window.history.replaceState(null, '', address(place()));
+}
+
 // ---- questions to the server
 
 async function refresh() {
+  keepToken();
   const here = place();
   const asked = ++state.asked;
   state.waiting = true;
@@ -119,7 +130,8 @@ function Details({ here, answer }) {
     ${!item && html`<p class="empty">No client uses it at the moment.</p>`}
     ${item && item.problem && html`<p class="reason">${item.problem}</p>`}
     ${item && measure && html`<${Chart} measure=${measure} samples=${samples(here.section, item.name)} />`}
-    ${item && html`<${Body} section=${here.section} item=${item} act=${answer.actions && open} />`}
+    ${item && html`<${Body} section=${here.section} item=${item} act=${answer.actions && token() !== null && open} />`}
+    ${item && answer.actions && token() === null && html`<p class="soft">To act, open the address with the token that the inspector gave at its start.</p>`}
   </aside>`;
 }
 
@@ -141,7 +153,7 @@ async function act(event) {
   try {
     const response = await fetch('api/act', {
       method: 'POST',
-      headers: { 'X-Quorate-Token': document.querySelector('meta[name=token]').content, 'Content-Type': 'application/json' },
+      headers: { 'X-Quorate-Token': token(), 'Content-Type': 'application/json' },
       body: JSON.stringify({ ...order, confirmed: form.get('confirmed'), reason: form.get('reason') }),
     });
     const answer = await response.json();

@@ -20,7 +20,7 @@ final class InspectorDemo {
             shop.failDeliveries();
             try (Inspector inspector = Inspector.start(
                     quorate, InspectorOptions.builder().actions(true).build())) {
-                System.out.println(inspector.uri());
+                System.out.println(inspector.operatorUri());
                 int unused = System.in.read();
             }
         }

@@ -70,7 +70,8 @@ final class InspectorPageTest {
             clients.add(Quorate.open(
                     ensemble.backend(), QuorateOptions.builder().ownerName(name).build()));
         }
-        inspector = Inspector.start(clients.get(3));
+        inspector = Inspector.start(
+                clients.get(3), InspectorOptions.builder().actions(true).build());
         ChromeOptions options = new ChromeOptions()
                 .setBinary(chromium.get())
                 .addArguments(
@@ -174,6 +175,26 @@ final class InspectorPageTest {
     }
 
     @Test
+    void onlyAPageThatWasOpenedWithTheTokenActs() throws Exception {
+        LockLease lease = clients.get(0).lock("orders").acquire();
+        By evict = By.xpath("//aside//button[contains(., 'Evict')]");
+        show("section=LOCK&item=orders");
+        await().atMost(PATIENCE).until(() -> text().contains("open the address with the token"));
+        assertThat(browser.findElements(evict)).isEmpty();
+
+        browser.get(inspector.operatorUri().toString());
+        await().atMost(PATIENCE)
+                .until(() -> !String.valueOf(browser.getCurrentUrl()).contains("token"));
+        show("section=LOCK&item=orders");
+        await().atMost(PATIENCE).until(() -> !browser.findElements(evict).isEmpty());
+        browser.findElement(evict).click();
+        browser.findElement(By.name("reason")).sendKeys("it hangs");
+        browser.findElement(By.name("confirmed")).sendKeys("orders\n");
+
+        await().atMost(PATIENCE).until(() -> !lease.isHeld());
+    }
+
+    @Test
     void refusedConfigurationIsShownWithItsReason() throws Exception {
         clients.get(0)
                 .configPublisher("shop")
@@ -190,13 +211,14 @@ final class InspectorPageTest {
         show("section=CONFIG&item=shop");
 
         await().atMost(PATIENCE)
-                .until(() -> text().contains("3 refuse it") && text().contains("limit: 'many' is not an int"));
+                .until(() -> text().contains("3 refuse it") && text().contains("limit: the value is not an int"));
     }
 
     @Test
     void troubleOfABusyShopIsShown() throws Exception {
         try (BusyShop shop = new BusyShop(ensemble.backend())) {
             shop.failDeliveries();
+            browser.get(inspector.operatorUri().toString());
 
             show("section=LOCK&item=orders%2F1003&search=orders");
             await().atMost(PATIENCE)
@@ -217,7 +239,7 @@ final class InspectorPageTest {
                             browser.findElements(By.cssSelector(".problems")).size() == 3);
             look("phone", 390, 640, "light");
             show("section=CONFIG&item=shop%2Flimits");
-            await().atMost(PATIENCE).until(() -> text().contains("limit: 'many' is not an int"));
+            await().atMost(PATIENCE).until(() -> text().contains("limit: the value is not an int"));
             look("configurations", 1360, 640, "light");
         }
     }

@@ -19,12 +19,16 @@ import io.quorate.spi.Backend;
 import io.quorate.spi.Session;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -34,11 +38,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -105,10 +109,42 @@ final class InspectorTest {
                 HttpResponse.BodyHandlers.ofString());
     }
 
-    private String token() throws IOException, InterruptedException {
-        Matcher matcher = Pattern.compile("name=\"token\" content=\"([^\"]+)\"").matcher(get("").body());
-        assertThat(matcher.find()).isTrue();
-        return matcher.group(1);
+    private String token() {
+        return inspector.operatorUri().getFragment().substring("token=".length());
+    }
+
+    @Test
+    void noResponseContainsTheToken() throws Exception {
+        assertThat(token()).hasSize(22);
+        assertThat(inspector.uri().toString()).doesNotContain(token());
+        for (String path : List.of("", "app.js", "api/rows?section=LOCK")) {
+            HttpResponse<String> answer = get(path);
+            assertThat(answer.headers() + answer.body()).doesNotContain(token());
+        }
+        assertThat(act("", Map.of()).body()).contains("token").doesNotContain(token());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"G", "POST /api/act HTTP/1.1\r\nContent-Length: 100\r\n\r\n{"})
+    void stalledRequestsDoNotBlockThePage(String beginning) throws Exception {
+        List<Socket> stalled = new ArrayList<>();
+        try {
+            for (int i = 0; i < 3 * RequestThreads.THREADS; i++) {
+                Socket socket = new Socket(
+                        InetAddress.getLoopbackAddress(), inspector.uri().getPort());
+                stalled.add(socket);
+                socket.getOutputStream().write(beginning.getBytes(StandardCharsets.US_ASCII));
+            }
+
+            HttpRequest page =
+                    HttpRequest.newBuilder(inspector.uri()).timeout(PATIENCE).build();
+            assertThat(http.send(page, HttpResponse.BodyHandlers.ofString()).body())
+                    .contains("Quorate");
+        } finally {
+            for (Socket socket : stalled) {
+                socket.close();
+            }
+        }
     }
 
     @Test
@@ -174,7 +210,7 @@ final class InspectorTest {
         JsonNode item = ask("rows?section=CONFIG&item=shop").get("item");
         assertThat(item.at("/watchers/0/refuses").asString()).contains("limit");
         assertThat(item.at("/history/0/reason").asString()).isEqualTo("a typing error");
-        assertThat(item.toString()).as("values may be secrets").doesNotContain("many\"");
+        assertThat(item.toString()).as("values may be secrets").doesNotContain("many");
         assertThat(act(
                                 token(),
                                 Map.of(

@@ -127,7 +127,7 @@ final class CircuitBreakerParametersTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> options(file))
                 .withMessageContaining("failureRatio must be above 0 and at most 1, but is 2.0")
-                .withMessageContaining("sleepWindow: 'soon' is not a duration");
+                .withMessageContaining("sleepWindow: the value is not a duration");
     }
 
     /** With nothing but a publish, while the breaker runs. */

@@ -4,12 +4,13 @@ import io.quorate.Bytes;
 import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigEntries;
 import io.quorate.config.InvalidConfigException;
-import io.quorate.internal.config.PlainText;
+import io.quorate.spi.internal.PlainText;
 import io.quorate.value.AtomicValue;
 import io.quorate.value.ValueCodec;
 import java.io.CharConversionException;
 import java.util.stream.Collectors;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.TokenStreamLocation;
 import tools.jackson.databind.DatabindException;
 import tools.jackson.databind.DeserializationFeature;
@@ -45,7 +46,8 @@ public final class Jackson3Codec<T> implements ConfigCodec<T>, ValueCodec<T> {
                         .with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                         .with(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
                         .with(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-                        .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS),
+                        .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                        .with(StreamReadFeature.STRICT_DUPLICATE_DETECTION),
                 mapper.writerFor(type));
     }
 
@@ -60,7 +62,7 @@ public final class Jackson3Codec<T> implements ConfigCodec<T>, ValueCodec<T> {
 
     @Override
     public T decode(ConfigEntries entries) {
-        return decode(PlainText.document(entries));
+        return decode(Documents.only(entries));
     }
 
     @Override
@@ -78,8 +80,8 @@ public final class Jackson3Codec<T> implements ConfigCodec<T>, ValueCodec<T> {
                 throw new InvalidConfigException("the document is not UTF-8; save it in that encoding");
             }
             TokenStreamLocation at = e.getLocation();
-            throw new InvalidConfigException(
-                    at == null ? "malformed" : "malformed at line " + at.getLineNr() + ", column " + at.getColumnNr());
+            throw new InvalidConfigException(Documents.syntaxError(e)
+                    + (at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr()));
         }
     }
 

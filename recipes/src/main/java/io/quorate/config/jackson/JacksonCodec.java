@@ -1,6 +1,8 @@
 package io.quorate.config.jackson;
 
 import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonMappingException;
@@ -14,7 +16,7 @@ import io.quorate.Bytes;
 import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigEntries;
 import io.quorate.config.InvalidConfigException;
-import io.quorate.internal.config.PlainText;
+import io.quorate.spi.internal.PlainText;
 import io.quorate.value.AtomicValue;
 import io.quorate.value.ValueCodec;
 import java.io.CharConversionException;
@@ -25,7 +27,7 @@ import java.util.stream.Collectors;
  * Decodes a configuration that is one JSON document, or a YAML document with a mapper of Jackson's YAML module. Also encodes and decodes the value of an
  * {@link AtomicValue} as such a document. This class is for Jackson 2; {@link Jackson3Codec} is for Jackson 3.
  *
- * <p>The codec refuses unknown properties, missing properties of a record or constructor, nulls for primitives, and text after the document. The
+ * <p>The codec refuses unknown and repeated properties, missing properties of a record or constructor, nulls for primitives, and text after the document. The
  * reason names the path, or the line and column, and never a value. Jackson stops at the first error.
  */
 public final class JacksonCodec<T> implements ConfigCodec<T>, ValueCodec<T> {
@@ -49,7 +51,8 @@ public final class JacksonCodec<T> implements ConfigCodec<T>, ValueCodec<T> {
                         .with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                         .with(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
                         .with(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-                        .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS),
+                        .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                        .with(JsonParser.Feature.STRICT_DUPLICATE_DETECTION),
                 mapper.writerFor(type));
     }
 
@@ -64,7 +67,7 @@ public final class JacksonCodec<T> implements ConfigCodec<T>, ValueCodec<T> {
 
     @Override
     public T decode(ConfigEntries entries) {
-        return decode(PlainText.document(entries));
+        return decode(Documents.only(entries));
     }
 
     @Override
@@ -79,8 +82,8 @@ public final class JacksonCodec<T> implements ConfigCodec<T>, ValueCodec<T> {
             throw new InvalidConfigException(path(e) + ": " + reason(e));
         } catch (JsonProcessingException e) {
             JsonLocation at = e.getLocation();
-            throw new InvalidConfigException(
-                    at == null ? "malformed" : "malformed at line " + at.getLineNr() + ", column " + at.getColumnNr());
+            throw new InvalidConfigException(Documents.syntaxError(e)
+                    + (at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr()));
         } catch (CharConversionException e) {
             throw new InvalidConfigException("the document is not UTF-8; save it in that encoding");
         } catch (IOException e) {
@@ -105,6 +108,6 @@ public final class JacksonCodec<T> implements ConfigCodec<T>, ValueCodec<T> {
         if (e instanceof MismatchedInputException mismatch && mismatch.getTargetType() != null) {
             return "missing, or not a " + mismatch.getTargetType().getSimpleName();
         }
-        return "does not fit";
+        return e.getCause() instanceof JsonParseException cause ? Documents.syntaxError(cause) : "does not fit";
     }
 }

@@ -219,6 +219,6 @@ public final class EntryLatch implements DistributedLatch {
 
     @Override
     public String toString() {
-        return "latch '" + name + "'";
+        return printable("latch '" + name + "'");
     }
 }

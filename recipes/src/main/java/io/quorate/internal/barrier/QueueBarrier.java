@@ -75,6 +75,6 @@ public final class QueueBarrier implements DistributedBarrier {
 
     @Override
     public String toString() {
-        return "barrier '" + name + "'";
+        return printable("barrier '" + name + "'");
     }
 }

@@ -1,5 +1,7 @@
 package io.quorate.internal.breaker;
 
+import static io.quorate.spi.internal.Printable.printable;
+
 import io.quorate.BackendUnavailableException;
 import io.quorate.Entry;
 import io.quorate.Key;
@@ -470,6 +472,6 @@ public final class BackendCircuit {
 
     @Override
     public String toString() {
-        return "guard of backend '" + options.name() + "'";
+        return printable("guard of backend '" + options.name() + "'");
     }
 }

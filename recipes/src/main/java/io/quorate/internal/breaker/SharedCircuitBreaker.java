@@ -1,5 +1,6 @@
 package io.quorate.internal.breaker;
 
+import static io.quorate.spi.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.BackendUnavailableException;
@@ -434,6 +435,6 @@ final class SharedCircuitBreaker implements CircuitBreaker {
 
     @Override
     public String toString() {
-        return "circuit breaker '" + name + "'";
+        return printable("circuit breaker '" + name + "'");
     }
 }

@@ -21,6 +21,14 @@ final class CheckedCodec<T> implements ConfigCodec<T> {
 
     @Override
     public T decode(ConfigEntries entries) {
+        try {
+            return validated(entries);
+        } catch (InvalidConfigException e) {
+            throw new InvalidConfigException(Redaction.apply(e.problems(), entries));
+        }
+    }
+
+    private T validated(ConfigEntries entries) {
         T value = decoded(entries);
         List<String> problems = new ArrayList<>();
         for (Function<? super T, List<String>> validator : validators) {

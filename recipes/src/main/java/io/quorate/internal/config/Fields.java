@@ -1,6 +1,7 @@
 package io.quorate.internal.config;
 
 import io.quorate.Bytes;
+import io.quorate.spi.internal.PlainText;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -3,6 +3,7 @@ package io.quorate.internal.config;
 import io.quorate.Bytes;
 import io.quorate.Key;
 import io.quorate.config.InvalidConfigException;
+import io.quorate.spi.internal.PlainText;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -255,8 +255,8 @@ public final class LiveConfig<T> implements ConfigWatcher<T>, Feed.Listener {
     @Override
     public String toString() {
         ConfigSnapshot<T> snapshot = current;
-        return "configuration '" + name + "'"
-                + (snapshot == null ? "" : " at revision " + snapshot.revision() + " from " + snapshot.origin());
+        return printable("configuration '" + name + "'"
+                + (snapshot == null ? "" : " at revision " + snapshot.revision() + " from " + snapshot.origin()));
     }
 
     @Override

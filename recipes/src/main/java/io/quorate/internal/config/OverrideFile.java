@@ -5,26 +5,20 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.Bytes;
 import io.quorate.config.ConfigEntries;
 import io.quorate.config.InvalidConfigException;
+import io.quorate.spi.internal.PlainText;
 import java.io.IOException;
-import java.io.StringReader;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Properties;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Reads an operator's file with overrides. */
 final class OverrideFile {
 
     private static final long MAX_BYTES = 16L << 20;
-
-    /** The unescaped spaces at the end of a line. The group contains the escaped characters before them. */
-    private static final Pattern TRAILING_SPACES = Pattern.compile("((?<!\\\\)(?:\\\\.)*+)[ \\t\\f]++(?=[\\r\\n]|\\z)");
 
     private final Path path;
     private final boolean singleEntry;
@@ -81,18 +75,13 @@ final class OverrideFile {
         return base.keys().contains(key) ? key : baseKeys.getOrDefault(canonical, canonical);
     }
 
-    private ConfigEntries keys(byte[] bytes) throws IOException {
-        Properties properties = new Properties();
+    private ConfigEntries keys(byte[] bytes) {
+        Map<String, String> values;
         try {
-            String text = PlainText.decode(bytes);
-            properties.load(new StringReader(TRAILING_SPACES.matcher(text).replaceAll("$1")));
-        } catch (CharacterCodingException e) {
-            throw refused("is not UTF-8; save it in that encoding");
+            values = PlainText.parseProperties(bytes);
         } catch (IllegalArgumentException e) {
-            throw refused("has a malformed \\u escape");
+            throw refused(String.valueOf(e.getMessage()));
         }
-        Map<String, String> values = new TreeMap<>();
-        properties.stringPropertyNames().forEach(key -> values.put(key, properties.getProperty(key)));
         return ConfigEntries.ofText(values);
     }
 

@@ -11,6 +11,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -32,7 +33,7 @@ record PublicationRecord(long number, String author, String comment, Optional<by
 
     /** Returns the name of the record of a publish in one commit. Names sort by number. */
     static String nameOf(long number) {
-        return String.format("%012d", number);
+        return String.format(Locale.ROOT, "%012d", number);
     }
 
     /**

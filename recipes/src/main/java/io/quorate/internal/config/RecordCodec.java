@@ -4,7 +4,7 @@ import io.quorate.Bytes;
 import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigEntries;
 import io.quorate.config.InvalidConfigException;
-import java.nio.charset.CharacterCodingException;
+import io.quorate.spi.internal.PlainText;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -59,7 +59,7 @@ public final class RecordCodec<T extends Record> implements ConfigCodec<T>, KeyS
             }
             try {
                 tree.put(path, PlainText.decode(entry.getValue().toByteArray()));
-            } catch (CharacterCodingException e) {
+            } catch (IllegalArgumentException e) {
                 problems.add(path + ": the value is not UTF-8");
             }
         }

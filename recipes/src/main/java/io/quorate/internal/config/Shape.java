@@ -1,8 +1,5 @@
 package io.quorate.internal.config;
 
-import static io.quorate.spi.internal.Printable.MAX_QUOTED;
-import static io.quorate.spi.internal.Printable.printable;
-
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
@@ -42,12 +39,8 @@ sealed interface Shape {
         return slash < 0 ? path : path.substring(0, slash + 1) + element.canonical(path.substring(slash + 1));
     }
 
-    /**
-     * One text.
-     *
-     * @param showsValue whether a message may repeat the text
-     */
-    record Scalar(String description, boolean showsValue, Parser parser) implements Shape {
+    /** One text. A message never repeats it, because any value may contain a secret. */
+    record Scalar(String description, Parser parser) implements Shape {
 
         /** Parses a text, and throws an exception if it is invalid. */
         interface Parser {
@@ -69,8 +62,7 @@ sealed interface Shape {
             try {
                 return parser.parse(text);
             } catch (RuntimeException e) {
-                problems.add(path + ": " + (showsValue ? "'" + printable(text, MAX_QUOTED) + "'" : "the value")
-                        + " is not " + description);
+                problems.add(path + ": the value is not " + description);
                 return null;
             }
         }

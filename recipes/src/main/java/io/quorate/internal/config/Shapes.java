@@ -132,7 +132,7 @@ final class Shapes {
         for (Object constant : type.getEnumConstants()) {
             constants.put(((Enum<?>) constant).name(), constant);
         }
-        return new Shape.Scalar("one of " + String.join(", ", constants.keySet()), true, text -> {
+        return new Shape.Scalar("one of " + String.join(", ", constants.keySet()), text -> {
             String name = text.strip().replace('-', '_');
             return constants.entrySet().stream()
                     .filter(constant -> constant.getKey().equalsIgnoreCase(name))
@@ -157,14 +157,14 @@ final class Shapes {
         add(all, "a URI", text -> URI.create(text.strip()), URI.class);
         add(all, "a duration, such as 30s, 250ms or PT30S", Durations::parse, Duration.class);
         add(all, "a size, such as 10MiB or 4096", DataSize::parse, DataSize.class);
-        all.put(Secret.class, new Shape.Scalar("a text", false, Secret::of));
+        add(all, "a text", Secret::of, Secret.class);
         return Map.copyOf(all);
     }
 
     private static void add(
             Map<Class<?>, Shape.Scalar> all, String description, Shape.Scalar.Parser parser, Class<?>... types) {
         for (Class<?> type : types) {
-            all.put(type, new Shape.Scalar(description, true, parser));
+            all.put(type, new Shape.Scalar(description, parser));
         }
     }
 

@@ -14,6 +14,7 @@ import io.quorate.spi.Session;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -112,7 +113,7 @@ final class StagedPublish {
         }
         for (int start = 0; start < content.length; start += CHUNK_BYTES) {
             Bytes part = Bytes.of(Arrays.copyOfRange(content, start, Math.min(content.length, start + CHUNK_BYTES)));
-            Key key = archive.child(String.format("%06d", start / CHUNK_BYTES));
+            Key key = archive.child(String.format(Locale.ROOT, "%06d", start / CHUNK_BYTES));
             commits.add(Commit.builder().create(key, part).build());
         }
         return commits;

@@ -1,5 +1,7 @@
 package io.quorate.internal.config;
 
+import static io.quorate.spi.internal.Printable.printable;
+
 import io.quorate.Entry;
 import io.quorate.InvalidKeyException;
 import io.quorate.config.ConfigEntries;
@@ -99,7 +101,7 @@ public final class TreePublisher implements ConfigPublisher {
 
     @Override
     public String toString() {
-        return "publisher of configuration '" + name + "'";
+        return printable("publisher of configuration '" + name + "'");
     }
 
     private CompletableFuture<ConfigPublisher.Publication> publishing(ConfigUpdate update) {

@@ -1,5 +1,6 @@
 package io.quorate.internal.discovery;
 
+import static io.quorate.spi.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.Key;
@@ -114,6 +115,6 @@ public final class GroupRegistration implements ServiceRegistration {
 
     @Override
     public String toString() {
-        return "registration of " + endpoint + " in service '" + name() + "'";
+        return printable("registration of " + endpoint + " in service '" + name() + "'");
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.internal.discovery;
 
+import static io.quorate.spi.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.BackendUnavailableException;
@@ -200,6 +201,6 @@ public final class LocalBalancer extends LiveWatcher<ServiceSnapshot> implements
 
     @Override
     public String toString() {
-        return "balancer of service '" + name() + "'";
+        return printable("balancer of service '" + name() + "'");
     }
 }

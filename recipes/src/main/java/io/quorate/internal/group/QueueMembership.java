@@ -1,5 +1,6 @@
 package io.quorate.internal.group;
 
+import static io.quorate.spi.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.Bytes;
@@ -100,6 +101,6 @@ public final class QueueMembership implements Membership {
 
     @Override
     public String toString() {
-        return "membership in " + kind + " '" + name + "'";
+        return printable("membership in " + kind + " '" + name + "'");
     }
 }

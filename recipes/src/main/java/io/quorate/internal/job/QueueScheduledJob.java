@@ -1,5 +1,6 @@
 package io.quorate.internal.job;
 
+import static io.quorate.spi.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.Key;
@@ -204,6 +205,6 @@ public final class QueueScheduledJob implements ScheduledJob {
 
     @Override
     public String toString() {
-        return what;
+        return printable(what);
     }
 }

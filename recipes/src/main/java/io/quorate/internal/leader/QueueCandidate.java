@@ -1,5 +1,6 @@
 package io.quorate.internal.leader;
 
+import static io.quorate.spi.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.Key;
@@ -150,7 +151,7 @@ abstract class QueueCandidate implements Candidate, Candidacy.Listener {
 
     @Override
     public final String toString() {
-        return what;
+        return printable(what);
     }
 
     @Override

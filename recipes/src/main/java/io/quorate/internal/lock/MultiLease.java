@@ -1,5 +1,6 @@
 package io.quorate.internal.lock;
 
+import static io.quorate.spi.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.Guard;
@@ -106,6 +107,6 @@ final class MultiLease implements LockLease {
 
     @Override
     public String toString() {
-        return what + " (token " + token() + ", " + state() + ")";
+        return printable(what + " (token " + token() + ", " + state() + ")");
     }
 }

@@ -1,5 +1,7 @@
 package io.quorate.internal.lock;
 
+import static io.quorate.spi.internal.Printable.printable;
+
 import io.quorate.Commit;
 import io.quorate.CommitFailedException;
 import io.quorate.Entry;
@@ -101,7 +103,7 @@ class QueueContended implements Contended {
 
     @Override
     public final String toString() {
-        return what;
+        return printable(what);
     }
 
     private static void checkReason(String reason) {

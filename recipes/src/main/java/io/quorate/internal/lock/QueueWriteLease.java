@@ -1,5 +1,6 @@
 package io.quorate.internal.lock;
 
+import static io.quorate.spi.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.Guard;
@@ -151,7 +152,7 @@ final class QueueWriteLease implements WriteLease {
 
     @Override
     public String toString() {
-        return what + " for writing (token " + token() + ", " + state() + ")";
+        return printable(what + " for writing (token " + token() + ", " + state() + ")");
     }
 
     private OwnershipLostException lost() {

@@ -1,5 +1,6 @@
 package io.quorate.internal.queue;
 
+import static io.quorate.spi.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.Bytes;
@@ -242,6 +243,6 @@ final class HeldTask implements TaskLease {
     /** Describes the task, with its token. */
     @Override
     public String toString() {
-        return what() + " (token " + token + ", " + state() + ")";
+        return printable(what() + " (token " + token + ", " + state() + ")");
     }
 }

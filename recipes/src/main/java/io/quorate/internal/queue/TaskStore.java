@@ -1,5 +1,7 @@
 package io.quorate.internal.queue;
 
+import static io.quorate.spi.internal.Printable.printable;
+
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.CommitFailedException;
@@ -328,6 +330,6 @@ final class TaskStore {
 
     @Override
     public String toString() {
-        return "task queue '" + name + "'";
+        return printable("task queue '" + name + "'");
     }
 }

@@ -374,7 +374,7 @@ public final class PlannedShardOwner implements ShardOwner, Feed.Listener {
 
     @Override
     public String toString() {
-        return what;
+        return printable(what);
     }
 
     // ---- the connection

@@ -1,5 +1,7 @@
 package io.quorate.internal.value;
 
+import static io.quorate.spi.internal.Printable.printable;
+
 import io.quorate.BackendUnavailableException;
 import io.quorate.TimeoutExceededException;
 import io.quorate.internal.Await;
@@ -199,6 +201,6 @@ final class ReservedIds implements IdGenerator {
 
     @Override
     public String toString() {
-        return what;
+        return printable(what);
     }
 }

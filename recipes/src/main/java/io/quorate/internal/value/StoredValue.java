@@ -177,7 +177,7 @@ class StoredValue<T> implements AtomicValue<T> {
 
     @Override
     public String toString() {
-        return what;
+        return printable(what);
     }
 
     /** A state that is decoded when it is used, by the thread that uses it. */
@@ -212,7 +212,7 @@ class StoredValue<T> implements AtomicValue<T> {
 
         @Override
         public String toString() {
-            return what + " at revision " + revision();
+            return printable(what + " at revision " + revision());
         }
     }
 }

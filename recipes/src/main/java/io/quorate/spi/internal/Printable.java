@@ -1,5 +1,8 @@
 package io.quorate.spi.internal;
 
+import java.lang.reflect.RecordComponent;
+import java.util.StringJoiner;
+
 /**
  * Makes foreign text safe for log lines, exception messages, status texts and alerts.
  *
@@ -79,5 +82,18 @@ public final class Printable {
             i += length;
         }
         return escaped.toString();
+    }
+
+    /** Returns the text that the generated {@code toString()} of a public record would return, but escaped. */
+    public static String describe(Record record) {
+        StringJoiner text = new StringJoiner(", ", record.getClass().getSimpleName() + "[", "]");
+        for (RecordComponent component : record.getClass().getRecordComponents()) {
+            try {
+                text.add(component.getName() + "=" + component.getAccessor().invoke(record));
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalArgumentException(record.getClass() + " is not public", e);
+            }
+        }
+        return printable(text.toString(), Integer.MAX_VALUE);
     }
 }

@@ -98,6 +98,13 @@ final class JacksonCodecTest {
     }
 
     @Test
+    void repeatedKeyIsRefused() {
+        assertRefused("{\"name\": \"hunter2\", \"name\": \"b\", \"pool\": null}", "a key occurs twice");
+        assertRefused(
+                "{\"name\": \"a\", \"pool\": {\"maxSize\": 1, \"maxSize\": 2, \"hosts\": []}}", "a key occurs twice");
+    }
+
+    @Test
     void moreThanOneEntryIsNoDocument() {
         assertThatThrownBy(() -> codec.decode(ConfigEntries.ofText(Map.of("a", "{}", "b", "{}"))))
                 .hasMessageContaining("[a, b]");

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -304,7 +305,7 @@ public final class VirtualEnsemble implements AutoCloseable {
     }
 
     void note(String line) {
-        trace.add(String.format("%12.6f %s", clock.nanos() / 1e9, line));
+        trace.add(String.format(Locale.ROOT, "%12.6f %s", clock.nanos() / 1e9, line));
     }
 
     /** Adds a line to the trace. */

@@ -112,6 +112,11 @@ public abstract class ArchitectureContract {
     }
 
     @Test
+    void textIgnoresTheDefaultLocale() {
+        check(ArchitectureRules.textIgnoresTheDefaultLocale());
+    }
+
+    @Test
     void logsEscapeForeignText() {
         check(ArchitectureRules.logsEscapeForeignText());
     }

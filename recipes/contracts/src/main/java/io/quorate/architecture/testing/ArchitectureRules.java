@@ -20,10 +20,12 @@ import java.io.Externalizable;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.io.Serializable;
+import java.nio.charset.Charset;
 import java.security.SecureRandom;
 import java.util.Collection;
 import java.util.Date;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -65,6 +67,15 @@ public final class ArchitectureRules {
             "java.lang.Boolean.getBoolean",
             "java.lang.Integer.getInteger",
             "java.lang.Long.getLong");
+
+    private static final Set<String> LOCALIZED_METHODS = Set.of(
+            "java.lang.String.format",
+            "java.lang.String.formatted",
+            "java.lang.String.toLowerCase",
+            "java.lang.String.toUpperCase",
+            "java.io.PrintStream.printf",
+            "java.io.PrintWriter.printf",
+            "java.time.format.DateTimeFormatter.ofPattern");
 
     private static final Set<String> THREAD_STARTERS = Set.of("start", "ofVirtual", "ofPlatform", "startVirtualThread");
 
@@ -155,6 +166,24 @@ public final class ArchitectureRules {
                 .accessTargetWhere(targetIsOneOf(PROPERTY_METHODS))
                 .because(
                         "system properties are configuration that no reader finds: add a component to the configuration record");
+    }
+
+    /** Returns the rule that no text depends on the locale or the character set of the machine. */
+    public static ArchRule textIgnoresTheDefaultLocale() {
+        return noClasses()
+                .should()
+                .accessTargetWhere(describe("the default locale or charset decides", ArchitectureRules::usesTheLocale))
+                .because("keys and messages must be the same on all machines: pass Locale.ROOT or UTF_8");
+    }
+
+    private static boolean usesTheLocale(JavaAccess<?> access) {
+        List<JavaClass> parameters = parametersOf(access);
+        boolean decodes = fullName(access).equals("java.lang.String.<init>")
+                && parameters.stream().anyMatch(parameter -> parameter.isEquivalentTo(byte[].class));
+        boolean encodes = fullName(access).equals("java.lang.String.getBytes") && parameters.isEmpty();
+        return (decodes || encodes || LOCALIZED_METHODS.contains(fullName(access)))
+                && parameters.stream()
+                        .noneMatch(each -> each.isEquivalentTo(Locale.class) || each.isEquivalentTo(Charset.class));
     }
 
     /** Returns the rule that only one class creates loggers. */

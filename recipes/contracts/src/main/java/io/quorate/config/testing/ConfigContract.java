@@ -33,6 +33,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Contract of configurations, for every backend. This class checks watchers. Its superclasses check publishers, files and faults.
@@ -237,7 +239,7 @@ public abstract class ConfigContract extends ConfigFaultContract {
         assertThat(rejections.get(0).reasons())
                 .containsExactlyInAnyOrder(
                         "min: missing; it must be an int",
-                        "max: 'many' is not an int",
+                        "max: the value is not an int",
                         "maximum: unknown key; there are min, max, timeout");
         assertThat(rejections.get(1).revision()).isEqualTo(invalid);
         assertThat(rejections.get(1).reasons()).containsExactly("min is above max");
@@ -258,8 +260,8 @@ public abstract class ConfigContract extends ConfigFaultContract {
         List<Long> published = new ArrayList<>();
         for (int i = 1; i <= 10; i++) {
             int number = i;
-            long revision =
-                    publish(a, ConfigUpdate.create().set("max", "try " + i)).revision();
+            long revision = publish(a, limits(1, 5).remove("try" + (i - 1)).set("try" + i, "1"))
+                    .revision();
             published.add(revision);
             eventually(() -> rejections.size() == number, "the rejection arrives");
             eventually(
@@ -267,15 +269,39 @@ public abstract class ConfigContract extends ConfigFaultContract {
                             .anyMatch(instance -> instance.refusal()
                                     .orElseThrow()
                                     .equals(new ConfigPublisher.Status.Refusal(
-                                            revision, "max: 'try " + number + "' is not an int"))),
+                                            revision, "try" + number + ": unknown key; there are min, max, timeout"))),
                     "the publisher sees why");
         }
 
         assertThat(rejections).extracting(ConfigWatcher.Rejection::revision).isEqualTo(published);
         for (int i = 1; i <= 10; i++) {
-            assertThat(rejections.get(i - 1).reasons()).containsExactly("max: 'try " + i + "' is not an int");
+            assertThat(rejections.get(i - 1).reasons())
+                    .containsExactly("try" + i + ": unknown key; there are min, max, timeout");
         }
         assertThat(watcher.current().value()).isEqualTo(new Limits(1, 5, Duration.ofSeconds(30)));
+    }
+
+    /** The JDK's exceptions repeat their input, and a validator may pass them on. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "postgres://app:hunter2 x@db/shop",
+                "first, hunter2, last",
+                "{\"user\": \"app\", \"password\":\"hunter2\"}",
+                "user: app\npassword: hunter2\n"
+            })
+    void reasonForARejectionContainsNoValue(String value) {
+        Quorate client = open("a");
+        String repeated = value.startsWith("postgres") ? value : "hunter2";
+        ConfigOptions<ConfigEntries> options = ConfigOptions.builder(ConfigCodec.raw())
+                .validator(entries -> List.of("password " + Integer.parseInt(repeated)))
+                .build();
+        publish(client, ConfigUpdate.create().set("database", value));
+
+        ConfigWatcher<ConfigEntries> watcher = watch(client, NAME, options);
+
+        eventually(() -> watcher.rejection().isPresent(), "the rejection arrives");
+        assertThat(watcher.rejection().orElseThrow().reasons()).containsExactly("For input string: \"***\"");
     }
 
     @Test

@@ -169,6 +169,12 @@ abstract class ConfigFileContract extends ConfigPublisherContract {
         eventually(() -> watcher.rejection().isPresent(), "two spellings are refused");
         assertThat(watcher.rejection().orElseThrow().reasons())
                 .containsExactly("maxWait: occurs twice, as 'max-wait' and as 'maxWait'; remove one");
+        replace(file, "maxWait = 4s\nmaxWait = 5s\n");
+        eventually(
+                () -> watcher.rejection().stream()
+                        .anyMatch(it -> it.reasons().get(0).contains("maxWait is there twice")),
+                "two equal keys are refused");
+        assertThat(watcher.current().value().maxWait()).hasSeconds(3);
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.quorate.config.ConfigWatcher;
 import io.quorate.spi.internal.Printable;
 import io.quorate.testing.RecipeContract;
 import io.quorate.text.testing.HostileCaller.Limits;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -30,13 +31,24 @@ public abstract class ForeignTextContract extends RecipeContract {
         }
     }
 
-    private void useEverything() {
+    @Test
+    final void toStringEscapesForeignText() {
+        assertThat(useEverything()).anyMatch(text -> text.contains("(token ")).allMatch(Printable::isPrintable);
+    }
+
+    /** Returns the descriptions of all objects that the calls have returned. */
+    private List<String> useEverything() {
+        List<String> descriptions = new ArrayList<>();
         for (String text : List.of(HostileCaller.TEXT, HostileCaller.NAME)) {
             Quorate client = open("client");
             refuseConfiguration(client, text);
-            new HostileCaller(text).callAll(client);
+            HostileCaller caller = new HostileCaller(text);
+            caller.callAll(await(client.lock("held-" + HostileCaller.NAME).acquireAsync()));
+            caller.callAll(client);
             await(client.closeAsync());
+            descriptions.addAll(caller.descriptions());
         }
+        return descriptions;
     }
 
     private void refuseConfiguration(Quorate client, String text) {

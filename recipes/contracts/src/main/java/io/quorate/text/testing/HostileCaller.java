@@ -1,5 +1,6 @@
 package io.quorate.text.testing;
 
+import io.quorate.Key;
 import io.quorate.leader.LeaderElection;
 import io.quorate.spi.Session;
 import java.lang.reflect.Constructor;
@@ -7,7 +8,10 @@ import java.lang.reflect.Executable;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.Parameter;
+import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Proxy;
+import java.lang.reflect.Type;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -46,8 +50,31 @@ final class HostileCaller {
     /** The classes of which an object is being made, so that two that need each other end in null. */
     private final Set<Class<?>> underWay = ConcurrentHashMap.newKeySet();
 
+    private final Set<String> descriptions = ConcurrentHashMap.newKeySet();
+
     HostileCaller(String text) {
         this.text = text;
+    }
+
+    /** Returns the class and the {@code toString()} of each object of Quorate that a call has returned. */
+    List<String> descriptions() {
+        return List.copyOf(descriptions);
+    }
+
+    private void describe(@Nullable Object result) {
+        // The text of a key is its path, which must stay as it is.
+        if (result != null && isTested(result) && !(result instanceof Key)) {
+            try {
+                descriptions.add(result.getClass().getName() + ": " + result);
+            } catch (ClassCastException | IllegalStateException e) {
+                // The object consists of samples that have the wrong type of elements, or that throw.
+            }
+        }
+    }
+
+    private static boolean isTested(Object object) {
+        String name = object.getClass().getName();
+        return name.startsWith("io.quorate.") && !name.contains(".testing.");
     }
 
     /** Calls every method of an object that does not block, and those of the objects that it returns. */
@@ -56,10 +83,9 @@ final class HostileCaller {
     }
 
     private void callAll(Object target, int depth) {
-        String name = target.getClass().getName();
-        boolean isTested = name.startsWith("io.quorate.") && !name.contains(".testing.");
+        describe(target);
         // Listeners of a raw session must not throw.
-        if (depth > DEEPEST || !isTested || target instanceof Session) {
+        if (depth > DEEPEST || !isTested(target) || target instanceof Session) {
             return;
         }
         publicTypes(target.getClass())
@@ -117,6 +143,8 @@ final class HostileCaller {
 
     private static boolean carriesText(Class<?> type) {
         return type == String.class
+                || type == Key.class
+                || type == Optional.class
                 || type == Path.class
                 || type == Map.class
                 || Collection.class.isAssignableFrom(type);
@@ -133,16 +161,32 @@ final class HostileCaller {
     /** Returns the result, or null if the call failed, as most do: the recorder looks at the exception. */
     private @Nullable Object call(Executable member, @Nullable Object target) {
         Object[] arguments =
-                Arrays.stream(member.getParameterTypes()).map(this::sample).toArray();
+                Arrays.stream(member.getParameters()).map(this::sample).toArray();
         try {
-            return member instanceof Constructor<?> constructor
+            Object result = member instanceof Constructor<?> constructor
                     ? constructor.newInstance(arguments)
                     : ((Method) member).invoke(target, arguments);
+            describe(result);
+            return result;
         } catch (InvocationTargetException | IllegalArgumentException e) {
             return null;
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    private @Nullable Object sample(Parameter parameter) {
+        if (parameter.getParameterizedType() instanceof ParameterizedType generic) {
+            Type element = generic.getActualTypeArguments()[0];
+            if (parameter.getType() == Optional.class && element == String.class) {
+                return Optional.of(text);
+            }
+            if (parameter.getType() == List.class && element != String.class) {
+                return Stream.ofNullable(element instanceof Class<?> type ? sample(type) : null)
+                        .toList();
+            }
+        }
+        return sample(parameter.getType());
     }
 
     private @Nullable Object sample(Class<?> type) {

@@ -8,14 +8,17 @@ public final class HostileCalls {
 
     private HostileCalls() {}
 
-    /** Returns all that was logged, and the messages of all exceptions that were created. */
+    /** Returns all that was logged, the messages of all exceptions, and the {@code toString()} of all results. */
     public static List<String> messages(Stream<Class<?>> types) {
         List<Class<?>> called = types.toList();
         List<HostileCaller> callers =
                 List.of(new HostileCaller(HostileCaller.TEXT), new HostileCaller(HostileCaller.NAME));
         try (MessageRecorder recorder = new MessageRecorder()) {
             callers.forEach(caller -> called.forEach(caller::callFactories));
-            return recorder.stop();
+            return Stream.concat(
+                            recorder.stop().stream(),
+                            callers.stream().flatMap(caller -> caller.descriptions().stream()))
+                    .toList();
         }
     }
 }

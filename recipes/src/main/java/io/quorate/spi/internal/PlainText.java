@@ -1,14 +1,17 @@
-package io.quorate.internal.config;
+package io.quorate.spi.internal;
 
 import io.quorate.Bytes;
-import io.quorate.config.ConfigEntries;
-import io.quorate.config.InvalidConfigException;
+import java.io.IOException;
+import java.io.StringReader;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Properties;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads text as editors save it: UTF-8, or UTF-16 if it begins with a byte order mark. The mark is not part of the text.
@@ -22,6 +25,9 @@ public final class PlainText {
     /** The mark of UTF-8 in a file that was read as ISO 8859-1. */
     private static final String MISREAD_MARK = "\u00EF\u00BB\u00BF";
 
+    /** The unescaped spaces at the end of a line. The group contains the escaped characters before them. */
+    private static final Pattern TRAILING_SPACES = Pattern.compile("((?<!\\\\)(?:\\\\.)*+)[ \\t\\f]++(?=[\\r\\n]|\\z)");
+
     private PlainText() {}
 
     /** Returns a text. Malformed parts become U+FFFD. */
@@ -33,23 +39,55 @@ public final class PlainText {
     /**
      * Returns a text.
      *
-     * @throws CharacterCodingException if it is malformed
+     * @throws IllegalArgumentException if it is malformed; the message completes a sentence that names the source
      */
-    static String decode(byte[] bytes) throws CharacterCodingException {
-        return withoutMark(
-                charsetOf(bytes).newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
+    public static String decode(byte[] bytes) {
+        try {
+            return withoutMark(
+                    charsetOf(bytes).newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
+        } catch (CharacterCodingException e) {
+            throw new IllegalArgumentException("is not UTF-8; save it in that encoding", e);
+        }
     }
 
     /**
-     * Returns the document that a configuration consists of.
+     * Returns the keys and values of a properties file. Spaces at the end of a line count only if they are escaped.
      *
-     * @throws InvalidConfigException if there is more than one entry, or none
+     * @throws IllegalArgumentException if the file is malformed or has a key twice; the message completes a sentence
+     *     that names the file, and never repeats a value
      */
-    public static Bytes document(ConfigEntries entries) {
-        if (entries.size() != 1) {
-            throw new InvalidConfigException("one document is expected, in one entry, but there are " + entries.keys());
+    public static Map<String, String> parseProperties(byte[] file) {
+        String text = TRAILING_SPACES.matcher(decode(file)).replaceAll("$1");
+        CheckedProperties loaded = new CheckedProperties();
+        try {
+            loaded.load(new StringReader(text));
+        } catch (IOException | IllegalArgumentException e) {
+            throw new IllegalArgumentException("has a malformed \\uxxxx escape", e);
         }
-        return entries.asMap().values().iterator().next();
+        if (loaded.repeated != null) {
+            throw new IllegalArgumentException(Printable.printable(
+                    "is ambiguous: " + loaded.repeated + " is there twice; leave one of the lines"));
+        }
+        Map<String, String> values = new TreeMap<>();
+        loaded.stringPropertyNames().forEach(key -> values.put(key, loaded.getProperty(key)));
+        return values;
+    }
+
+    /** Notices a repeated key, for which {@link Properties} keeps the last value in silence. */
+    private static final class CheckedProperties extends Properties {
+        private static final long serialVersionUID = 1L;
+
+        private @Nullable String repeated;
+
+        @Override
+        @SuppressWarnings("UnsynchronizedOverridesSynchronized") // Only one thread sees an instance.
+        public @Nullable Object put(Object key, Object value) {
+            Object before = super.put(key, value);
+            if (before != null) {
+                repeated = key.toString();
+            }
+            return before;
+        }
     }
 
     /** Returns a document in UTF-8 without a mark. Returns other bytes unchanged, because they may be a binary format. */
