@@ -54,6 +54,7 @@ final class MemberProperties {
             "zookeeper.super.subject",
             "zookeeper.super.digest",
             "zookeeper.container.removal.delay",
+            "zookeeper.unused.container.lifetime",
             "zookeeper.ttl.removal.delay",
             "election.timeout",
             "connection.timeout",
@@ -136,6 +137,9 @@ final class MemberProperties {
         readPortOption(
                 "zookeeper.container.removal.delay",
                 value -> options.containerRemovalDelay(Duration.parse("PT" + value)));
+        readPortOption(
+                "zookeeper.unused.container.lifetime",
+                value -> options.unusedContainerLifetime(Duration.parse("PT" + value)));
         readPortOption("zookeeper.ttl.removal.delay", value -> options.ttlRemovalDelay(Duration.parse("PT" + value)));
         return options.build();
     }

@@ -35,6 +35,7 @@ public final class ZooKeeperPortOptions {
     private final Optional<String> superDigest;
     private final Duration containerRemovalDelay;
     private final Duration ttlRemovalDelay;
+    private final Duration unusedContainerLifetime;
 
     private ZooKeeperPortOptions(Builder from) {
         this.maxRequestBytes = from.maxRequestBytes;
@@ -61,6 +62,7 @@ public final class ZooKeeperPortOptions {
                 "superDigest must be USER:HASH, where HASH is the output of: printf %s USER:PASSWORD | openssl sha1 -binary | base64");
         this.containerRemovalDelay = checkDelay("containerRemovalDelay", from.containerRemovalDelay);
         this.ttlRemovalDelay = checkDelay("ttlRemovalDelay", from.ttlRemovalDelay);
+        this.unusedContainerLifetime = checkDelay("unusedContainerLifetime", from.unusedContainerLifetime);
     }
 
     /** Returns a subject in the form in which the port reads it from a certificate. */
@@ -100,6 +102,7 @@ public final class ZooKeeperPortOptions {
         builder.superDigest = superDigest;
         builder.containerRemovalDelay = containerRemovalDelay;
         builder.ttlRemovalDelay = ttlRemovalDelay;
+        builder.unusedContainerLifetime = unusedContainerLifetime;
         return builder;
     }
 
@@ -133,8 +136,13 @@ public final class ZooKeeperPortOptions {
         return ttlRemovalDelay;
     }
 
+    /** Returns the value of {@link Builder#unusedContainerLifetime}. */
+    public Duration unusedContainerLifetime() {
+        return unusedContainerLifetime;
+    }
+
     RemovalDelays removalDelays() {
-        return new RemovalDelays(containerRemovalDelay, ttlRemovalDelay);
+        return new RemovalDelays(containerRemovalDelay, ttlRemovalDelay, unusedContainerLifetime);
     }
 
     /** Returns the options in the form that the port's classes read. */
@@ -148,7 +156,7 @@ public final class ZooKeeperPortOptions {
         return "ZooKeeperPortOptions[maxRequestBytes=" + maxRequestBytes + ", openPaths=" + openPaths
                 + ", trustedSubjects=" + trustedSubjects + ", superSubject=" + superSubject + ", superDigest="
                 + superDigest.map(unused -> "hidden") + ", containerRemovalDelay=" + containerRemovalDelay
-                + ", ttlRemovalDelay=" + ttlRemovalDelay + "]";
+                + ", ttlRemovalDelay=" + ttlRemovalDelay + ", unusedContainerLifetime=" + unusedContainerLifetime + "]";
     }
 
     /** Collects options. Not thread-safe. */
@@ -161,6 +169,7 @@ public final class ZooKeeperPortOptions {
         private Optional<String> superDigest = Optional.empty();
         private Duration containerRemovalDelay = RemovalDelays.DEFAULT.container();
         private Duration ttlRemovalDelay = RemovalDelays.DEFAULT.ttl();
+        private Duration unusedContainerLifetime = RemovalDelays.DEFAULT.unusedContainer();
 
         private Builder() {}
 
@@ -231,6 +240,16 @@ public final class ZooKeeperPortOptions {
          */
         public Builder ttlRemovalDelay(Duration value) {
             this.ttlRemovalDelay = value;
+            return this;
+        }
+
+        /**
+         * Sets how long a container that never had a child stays after its last change, as ZooKeeper's {@code
+         * znode.container.maxNeverUsedIntervalMs} does; 0 to 1 day. With 0, the default, such a container stays until
+         * a client deletes it. The value of the member that leads counts, so give all members the same.
+         */
+        public Builder unusedContainerLifetime(Duration value) {
+            this.unusedContainerLifetime = value;
             return this;
         }
 

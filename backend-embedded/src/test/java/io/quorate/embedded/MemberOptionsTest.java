@@ -96,6 +96,8 @@ class MemberOptionsTest {
         assertThat(options.maxRequestBytes()).isEqualTo(4096);
         assertRefused(COMPLETE + "zookeeper.max.request.bytes = 1\n", "zookeeper.max.request.bytes", "64 to");
         assertRefused(COMPLETE + "zookeeper.max.request.bytes = 1M\n", "zookeeper.max.request.bytes", "1M");
+        assertRefused(
+                COMPLETE + "zookeeper.max.request.bytes = 1048576\n", "zookeeper.max.request.bytes", "to 1048575");
     }
 
     @Test
@@ -106,6 +108,7 @@ class MemberOptionsTest {
                 zookeeper.super.subject = CN=admin
                 zookeeper.container.removal.delay = 1m
                 zookeeper.ttl.removal.delay = 0.5s
+                zookeeper.unused.container.lifetime = 5m
                 """);
         ZooKeeperPortOptions options = config.zooKeeperOptions().toBuilder().build();
         assertThat(options.openPaths().orElseThrow()).containsOnly("/kafka", "/solr");
@@ -113,6 +116,7 @@ class MemberOptionsTest {
         assertThat(options.superSubject()).contains("CN=admin");
         assertThat(options.containerRemovalDelay()).hasMinutes(1);
         assertThat(options.ttlRemovalDelay()).hasMillis(500);
+        assertThat(options.unusedContainerLifetime()).hasMinutes(5);
         for (String line : List.of(
                 "open.paths = /a/b",
                 "open.paths = kafka",

@@ -459,6 +459,13 @@ final class Leadership {
         }
         List<String> paths = member.state()
                 .reapable(emptyIndex, wallMillis.getAsLong() - delays.ttl().toMillis(), REAP_BATCH);
+        if (validator != null && !delays.unusedContainer().isZero()) {
+            long beforeMillis =
+                    wallMillis.getAsLong() - delays.unusedContainer().toMillis();
+            validator.allowReapingUnusedBefore(beforeMillis);
+            paths = new ArrayList<>(paths);
+            paths.addAll(member.state().unusedContainers(beforeMillis, REAP_BATCH - paths.size()));
+        }
         if (!paths.isEmpty()) {
             requests.add(new Incoming(0, 0, new Request.Reap(paths), 0));
             reapIndex = member.peer().nextIndex();

@@ -7,9 +7,11 @@ import java.time.Duration;
  *
  * @param container the minimum time that an empty container stays; the leader removes it within twice this time
  * @param ttl the time that a node stays after its time to live has passed
+ * @param unusedContainer the time that a container without a first child stays after its last change; zero for no limit
  */
-public record RemovalDelays(Duration container, Duration ttl) {
+public record RemovalDelays(Duration container, Duration ttl, Duration unusedContainer) {
 
     /** A client that uses an empty container again soon need not create it. Curator's recipes rely on that. */
-    public static final RemovalDelays DEFAULT = new RemovalDelays(Duration.ofMillis(1_500), Duration.ZERO);
+    public static final RemovalDelays DEFAULT =
+            new RemovalDelays(Duration.ofMillis(1_500), Duration.ZERO, Duration.ZERO);
 }

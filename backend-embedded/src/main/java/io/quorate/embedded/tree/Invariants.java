@@ -26,6 +26,7 @@ final class Invariants {
     private final StateMachine state;
     private final Map<Long, Set<Znode>> ephemerals = new HashMap<>();
     private final Set<Znode> spent = new HashSet<>();
+    private final Set<Znode> unused = new HashSet<>();
     private final Set<Znode> ttl = new HashSet<>();
     private long nodes;
     private long bytes;
@@ -42,6 +43,7 @@ final class Invariants {
         hold(bytes == state.tree.bytes, "the nodes have " + bytes + " bytes, not " + state.tree.bytes);
         hold(digest == state.tree.digest(), "the digest of the nodes is out of date");
         hold(spent.equals(state.tree.spentContainers), "the set of spent containers is out of date");
+        hold(unused.equals(state.tree.unusedContainers), "the set of unused containers is out of date");
         hold(ttl.equals(state.tree.ttlNodes), "the set of TTL nodes is out of date");
         checkSessions();
     }
@@ -61,6 +63,8 @@ final class Invariants {
         }
         if (node.isSpentContainer()) {
             spent.add(node);
+        } else if (node.isUnusedContainer()) {
+            unused.add(node);
         }
         checkChildren(node);
     }

@@ -366,6 +366,15 @@ public final class StateMachine {
         return paths;
     }
 
+    /** Returns up to {@code max} containers that never had a child and were last modified before a time. */
+    public List<String> unusedContainers(long beforeMillis, int max) {
+        return tree.unusedContainers.stream()
+                .filter(node -> node.mtime < beforeMillis)
+                .limit(max)
+                .map(Znode::path)
+                .toList();
+    }
+
     /** Returns whether a TTL node has been unmodified for longer than its time to live. */
     static boolean hasOutlived(Znode node, long nowMillis) {
         return nowMillis - node.mtime > node.owner;

@@ -47,6 +47,8 @@ public final class Validator {
     /** The connection over which each session is heard that does not number its operations. */
     private final Map<Long, Long> connections = new HashMap<>();
 
+    private long unusedBeforeMillis = Long.MIN_VALUE;
+
     private long lastIndex;
 
     /** Creates a validator for a leadership that begins with the current state. */
@@ -356,6 +358,11 @@ public final class Validator {
 
     // ---- reaping
 
+    /** Lets a {@link Request.Reap} also remove the containers that never had a child and were last modified before a time. */
+    public void allowReapingUnusedBefore(long millis) {
+        unusedBeforeMillis = millis;
+    }
+
     private Verdict judgeReap(Request.Reap reap, long index, long nowMillis) {
         Draft draft = new Draft(pending, limits, index, null);
         long bytes = 0;
@@ -397,6 +404,7 @@ public final class Validator {
             return false;
         }
         return node.isSpentContainer()
+                || (node.isUnusedContainer() && node.mtime < unusedBeforeMillis)
                 || (node.kind == NodeKind.TTL && node.childCount() == 0 && StateMachine.hasOutlived(node, nowMillis));
     }
 

@@ -201,6 +201,11 @@ final class Znode {
         return kind == NodeKind.CONTAINER && children != null && children.count == 0 && children.cversion != 0;
     }
 
+    /** Returns whether this is a container that never had a child. */
+    boolean isUnusedContainer() {
+        return kind == NodeKind.CONTAINER && (children == null || (children.count == 0 && children.cversion == 0));
+    }
+
     Stat stat() {
         Children below = children;
         return new Stat(

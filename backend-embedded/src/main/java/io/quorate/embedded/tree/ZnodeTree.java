@@ -34,6 +34,7 @@ final class ZnodeTree {
     private final Set<Children> unsorted = new LinkedHashSet<>();
 
     final Set<Znode> spentContainers = new LinkedHashSet<>();
+    final Set<Znode> unusedContainers = new LinkedHashSet<>();
     final Set<Znode> ttlNodes = new LinkedHashSet<>();
     long nodes;
     long bytes;
@@ -102,6 +103,7 @@ final class ZnodeTree {
         parent.pzxid = index;
         if (parent.kind == NodeKind.CONTAINER) {
             spentContainers.remove(parent);
+            unusedContainers.remove(parent);
         }
         byPath.add(path, node);
         add(node);
@@ -168,6 +170,7 @@ final class ZnodeTree {
         bytes -= node.sizeInBytes();
         if (node.kind != NodeKind.EPHEMERAL) {
             spentContainers.remove(node);
+            unusedContainers.remove(node);
             ttlNodes.remove(node);
         }
         if (parent.isSpentContainer()) {
@@ -186,6 +189,8 @@ final class ZnodeTree {
             ttlNodes.add(node);
         } else if (node.isSpentContainer()) {
             spentContainers.add(node);
+        } else if (node.isUnusedContainer()) {
+            unusedContainers.add(node);
         }
     }
 

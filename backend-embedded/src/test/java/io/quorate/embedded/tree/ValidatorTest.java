@@ -414,6 +414,25 @@ class ValidatorTest {
     }
 
     @Test
+    void unusedContainerIsReapedOnlyIfAllowedAndOld() {
+        Fixture leader = new Fixture();
+        long session = leader.open();
+        List<String> paths = List.of("/unused", "/used", "/about-to-be-used");
+        paths.forEach(path -> leader.run(leader.create(session, path, CreateMode.CONTAINER, 0)));
+        leader.run(leader.create(session, "/used/child", CreateMode.PERSISTENT, 0));
+        leader.judge(leader.create(session, "/about-to-be-used/child", CreateMode.PERSISTENT, 0));
+
+        assertThat(leader.state.unusedContainers(leader.now, 10)).isEmpty();
+        assertThat(leader.state.unusedContainers(leader.now + 1, 10)).containsExactly("/unused", "/about-to-be-used");
+        assertThat(leader.judge(new Request.Reap(paths))).isEqualTo(new Verdict.Nothing());
+        leader.validator.allowReapingUnusedBefore(leader.now);
+        assertThat(leader.judge(new Request.Reap(paths))).isEqualTo(new Verdict.Nothing());
+        leader.validator.allowReapingUnusedBefore(leader.now + 1);
+        assertThat(((Txn) leader.judge(new Request.Reap(paths))).changes())
+                .containsExactly(new NodeChange.Deleted("/unused"));
+    }
+
+    @Test
     void childlessNodeIsReapedAfterItsTimeToLive() {
         Fixture leader = new Fixture();
         long session = leader.open();

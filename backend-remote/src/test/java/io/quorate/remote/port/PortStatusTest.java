@@ -141,7 +141,7 @@ final class PortStatusTest {
         assertThat(log).containsOnlyOnce("does not support SASL").contains("zookeeper.sasl.client=false");
     }
 
-    private static String logOf(Executable action) throws Throwable {
+    static String logOf(Executable action) throws Throwable {
         PrintStream before = System.err;
         ByteArrayOutputStream log = new ByteArrayOutputStream();
         System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));

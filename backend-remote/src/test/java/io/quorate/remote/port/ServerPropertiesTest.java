@@ -33,6 +33,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 final class ServerPropertiesTest {
 
     private static final String INTERVAL = "znode.container.checkIntervalMs";
+    private static final String NEVER_USED = "znode.container.maxNeverUsedIntervalMs";
 
     private static TestingServer start(String property, String value) {
         String before = System.setProperty(property, value);
@@ -101,6 +102,33 @@ final class ServerPropertiesTest {
                         .isZero();
             }
         }
+    }
+
+    @Test
+    void containerThatNeverHadAChildIsRemovedOnlyOnRequest() throws IOException {
+        try (TestingServer usual = new TestingServer();
+                TestingServer patient = start(NEVER_USED, "3600000");
+                TestingServer eager = start(NEVER_USED, "200");
+                RawConnection ofUsual = RawConnection.open(usual.getConnectString());
+                RawConnection ofPatient = RawConnection.open(patient.getConnectString());
+                RawConnection ofEager = RawConnection.open(eager.getConnectString())) {
+            for (RawConnection client : List.of(ofUsual, ofPatient, ofEager)) {
+                assertThat(client.call(OpCode.createContainer, node("/unused", 0, CreateMode.CONTAINER)))
+                        .isZero();
+            }
+            ExistsRequest exists = new ExistsRequest("/unused", false);
+            await().atMost(Duration.ofMinutes(1)).until(() -> ofEager.call(OpCode.exists, exists) != 0);
+            assertThat(ofUsual.call(OpCode.exists, exists)).isZero();
+            assertThat(ofPatient.call(OpCode.exists, exists)).isZero();
+        }
+    }
+
+    @Test
+    void requestSizeAboveTheLimitIsLogged() throws Throwable {
+        assertThat(PortStatusTest.logOf(() -> start("jute.maxbuffer", "4194304").close()))
+                .contains("jute.maxbuffer is 4194304", "more than 1048575 bytes");
+        assertThat(PortStatusTest.logOf(() -> start("jute.maxbuffer", "1048575").close()))
+                .doesNotContain("jute.maxbuffer");
     }
 
     @Test
