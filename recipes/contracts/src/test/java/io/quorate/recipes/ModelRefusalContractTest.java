@@ -22,7 +22,7 @@ final class ModelRefusalContractTest extends RefusalContract {
 
     @Override
     public BackendFixture newFixture() {
-        return new ModelFixture(kind.ordinal(), Duration.ofMillis(1));
+        return new ModelFixture(1, Duration.ofMillis(1));
     }
 
     @Override

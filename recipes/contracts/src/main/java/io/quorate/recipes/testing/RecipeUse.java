@@ -68,7 +68,6 @@ record RecipeUse(String label, Promise promise, Rival rival, Call call) {
 
     private static final Duration PATIENTLY = Duration.ofMinutes(5);
     private static final int MANY = 10;
-    private static final Rival ALONE = (rival, name) -> completedFuture(() -> {});
 
     static List<RecipeUse> all() {
         return List.of(
@@ -104,11 +103,15 @@ record RecipeUse(String label, Promise promise, Rival rival, Call call) {
     }
 
     private static RecipeUse alone(String label, Call call) {
-        return new RecipeUse(label, Promise.NONE, ALONE, call);
+        return new RecipeUse(label, Promise.NONE, RecipeUse::noRival, call);
     }
 
     private static RecipeUse write(String label, Call call) {
-        return new RecipeUse(label, Promise.ALL_OR_NOTHING, ALONE, call);
+        return new RecipeUse(label, Promise.ALL_OR_NOTHING, RecipeUse::noRival, call);
+    }
+
+    private static CompletableFuture<Runnable> noRival(Quorate rival, String name) {
+        return completedFuture(() -> {});
     }
 
     private static Rival after(Call step) {
