@@ -4,6 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A flat directory of files. The storage of a member accesses the file system only through this interface.
@@ -56,6 +57,11 @@ public interface Disk {
 
     /** Returns the number of bytes that this process can still write. */
     long usableSpace() throws IOException;
+
+    /** Returns the sizes of the files for an operator, or empty if they cannot be measured now. */
+    default Optional<FileSizes> fileSizes() {
+        return Optional.empty();
+    }
 
     /**
      * Locks the directory until the result is closed.

@@ -2,6 +2,7 @@ package io.quorate.embedded.log;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -18,6 +19,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -170,6 +172,20 @@ public final class FileChannelDisk implements Disk {
     @Override
     public long usableSpace() throws IOException {
         return Files.getFileStore(directory).getUsableSpace();
+    }
+
+    @Override
+    public Optional<FileSizes> fileSizes() {
+        try {
+            FileSizes sizes = FileSizes.NONE;
+            for (String name : list()) {
+                sizes = sizes.plus(name, Files.size(directory.resolve(name)));
+            }
+            return Optional.of(sizes);
+        } catch (IOException | UncheckedIOException e) {
+            // Another thread may have deleted a file. The figure is not worth the failure of the storage.
+            return Optional.empty();
+        }
     }
 
     @Override

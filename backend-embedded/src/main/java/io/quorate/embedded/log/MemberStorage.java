@@ -436,4 +436,9 @@ public final class MemberStorage implements Closeable {
             }
         }
     }
+
+    /** Returns the sizes of the files, or empty if they cannot be measured now. */
+    public Optional<FileSizes> fileSizes() {
+        return disk.fileSizes();
+    }
 }

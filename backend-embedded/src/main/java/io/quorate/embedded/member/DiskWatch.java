@@ -111,6 +111,7 @@ final class DiskWatch {
         lastMeasured = now;
         FreeSpace before = space;
         space = storage.measureSpace();
+        figures = storage.fileSizes().map(figures::with).orElse(figures);
         if (space.isLow() && !before.isLow()) {
             log.warn(
                     "member {} has little disk space left: it refuses writes, or leaves them to the others: {}",

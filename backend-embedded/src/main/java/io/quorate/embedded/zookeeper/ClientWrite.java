@@ -32,6 +32,9 @@ final class ClientWrite {
             CreateMode.TTL,
             CreateMode.TTL_SEQUENTIAL);
 
+    /** ZooKeeper's limit of about 34 years. */
+    private static final long MAX_TTL_MILLIS = (1L << 40) - 1;
+
     /** Fails always, because the state holds none of ZooKeeper's own nodes. */
     private static final TreeOp FAILING = new TreeOp.Check(NodePath.ZOOKEEPER, TreeOp.ANY_VERSION);
 
@@ -159,7 +162,7 @@ final class ClientWrite {
             return new Item(type, ErrorCode.BAD_ARGUMENTS);
         }
         CreateMode mode = type == OpCode.CREATE_CONTAINER ? CreateMode.CONTAINER : MODES.get(flags);
-        if (mode.kind() == NodeKind.TTL ? ttlMillis <= 0 : type == OpCode.CREATE_TTL) {
+        if (mode.kind() == NodeKind.TTL ? ttlMillis <= 0 || ttlMillis > MAX_TTL_MILLIS : type == OpCode.CREATE_TTL) {
             return new Item(type, ErrorCode.BAD_ARGUMENTS);
         }
         if (access.isEmpty()) {

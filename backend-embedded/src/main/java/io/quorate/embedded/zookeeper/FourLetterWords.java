@@ -1,5 +1,7 @@
 package io.quorate.embedded.zookeeper;
 
+import io.quorate.embedded.log.FileSizes;
+import io.quorate.embedded.member.DiskFigures;
 import io.quorate.embedded.member.Member;
 import io.quorate.embedded.tree.SessionView;
 import io.quorate.embedded.zab.RoleName;
@@ -37,7 +39,14 @@ record FourLetterWords(MemberClients clients, Client caller) {
             case "dump" -> ifServing(this::sessions);
             case "mntr" -> ifServing(this::figures);
             case "wchs" -> ifServing(member -> watches());
-            case "envi" -> "Environment:\nzookeeper.version=" + VERSION + "\n";
+            case "wchp" -> ifServing(member -> watchListing(member).byPath());
+            case "wchc" -> ifServing(member -> watchListing(member).bySession());
+            case "srst" -> ifTrusted(word, member -> resetServer());
+            case "crst" -> ifTrusted(word, member -> resetConnections());
+            case "dirs" -> ifTrusted(word, FourLetterWords::fileSizes);
+            case "envi" -> environment();
+            // The port traces no requests, so its trace mask is empty.
+            case "gtmk" -> "0";
             default -> word + " is not executed because it is not in the whitelist.\n";
         };
         return answer.getBytes(StandardCharsets.UTF_8);
@@ -45,6 +54,45 @@ record FourLetterWords(MemberClients clients, Client caller) {
 
     private String ifServing(Function<Member, String> answer) {
         return clients.member().map(answer).orElse(NOT_SERVING);
+    }
+
+    /** Refuses a caller with a part of the tree, for a word that changes or shows more than its own part. */
+    private String ifTrusted(String word, Function<Member, String> answer) {
+        return isTrusted() ? ifServing(answer) : word + " is not executed because the client is not trusted.\n";
+    }
+
+    private boolean isTrusted() {
+        return caller.identities().subtrees().isAll();
+    }
+
+    /** Only a trusted caller learns the release of the JVM, which would tell an attacker its known flaws. */
+    private String environment() {
+        Runtime.Version java = Runtime.version();
+        String release = java.version().stream().map(String::valueOf).collect(Collectors.joining("."))
+                + java.pre().map(pre -> "-" + pre).orElse("");
+        return "Environment:\nzookeeper.version=" + VERSION + "\n"
+                + (isTrusted() ? "java.version=" + release + "\n" : "");
+    }
+
+    private String resetServer() {
+        clients.traffic().reset();
+        return "Server stats reset.\n";
+    }
+
+    private String resetConnections() {
+        clients.connections().forEach(client -> client.status().traffic().reset());
+        return "Connection stats reset.\n";
+    }
+
+    /** A member without a disk has no files. */
+    private static String fileSizes(Member member) {
+        FileSizes sizes = member.diskFigures().map(DiskFigures::files).orElse(FileSizes.NONE);
+        return "datadir_size: " + sizes.otherBytes() + "\nlogdir_size: " + sizes.logBytes() + "\n";
+    }
+
+    private WatchListing watchListing(Member member) {
+        Nodes nodes = new Nodes(member.state(), caller.identities().subtrees());
+        return new WatchListing(clients.watches().tables(), path -> mayFind(path, nodes));
     }
 
     /** Lists the sessions of the clients of ports, and those of their nodes that the caller could list and read. */
@@ -80,8 +128,7 @@ record FourLetterWords(MemberClients clients, Client caller) {
     /** Lists the connections. A caller with a part of the tree does not learn the addresses of other clients. */
     private String connections(boolean brief) {
         return clients.connections().stream()
-                .filter(client ->
-                        client == caller || caller.identities().subtrees().isAll())
+                .filter(client -> client == caller || isTrusted())
                 .map(client -> client.status().line(brief))
                 .collect(Collectors.joining());
     }

@@ -33,6 +33,16 @@ final class Traffic {
         answered++;
     }
 
+    void reset() {
+        received = 0;
+        sent = 0;
+        answered = 0;
+        totalNanos = 0;
+        minNanos = 0;
+        maxNanos = 0;
+        lastNanos = 0;
+    }
+
     long received() {
         return received;
     }

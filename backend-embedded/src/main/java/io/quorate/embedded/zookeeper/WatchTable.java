@@ -99,6 +99,10 @@ final class WatchTable {
         return Collections.unmodifiableSet(watches.keySet());
     }
 
+    Set<Client> clients(String path) {
+        return Collections.unmodifiableSet(watches.getOrDefault(path, Map.of()).keySet());
+    }
+
     Set<Client> clients() {
         return Collections.unmodifiableSet(paths.keySet());
     }

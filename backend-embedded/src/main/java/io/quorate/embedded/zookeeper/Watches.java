@@ -49,6 +49,10 @@ final class Watches {
         return data.size() + children.size();
     }
 
+    List<WatchTable> tables() {
+        return List.of(data, children);
+    }
+
     /** Returns how many different paths are watched. */
     int paths() {
         return countUnion(data.paths(), children.paths());

@@ -2,6 +2,7 @@ package io.quorate.embedded.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.embedded.log.FileSizes;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -23,14 +24,14 @@ final class DiskWatchTest {
     void forceWithinTheLimitIsFine() {
         force(LIMIT);
         assertThat(watch.health().alert(1)).isEmpty();
-        assertThat(watch.health().figures()).contains(new DiskFigures(1, 0, LIMIT, LIMIT));
+        assertThat(watch.health().figures()).contains(new DiskFigures(1, 0, LIMIT, LIMIT, FileSizes.NONE));
     }
 
     @Test
     void slowForceIsCountedAndToldForAWhile() {
         force(LIMIT + 1);
         force(5);
-        assertThat(watch.health().figures()).contains(new DiskFigures(2, 1, 5, LIMIT + 1));
+        assertThat(watch.health().figures()).contains(new DiskFigures(2, 1, 5, LIMIT + 1, FileSizes.NONE));
         assertThat(watch.health().alert(1))
                 .hasValueSatisfying(text -> assertThat(text).contains("slow"));
         assertThat(watch.health().isBlocked()).isFalse();

@@ -168,6 +168,16 @@ final class PortAccessTest {
                 .singleElement()
                 .asString()
                 .doesNotContain("sid=");
+        for (String path : List.of("/app/public", "/app/private", "/app/closed/open", "/app/closed/no", "/shop/node")) {
+            admin.exists(path, event -> {});
+        }
+        String session = "0x" + Long.toHexString(admin.getSessionId());
+        assertThat(RawConnection.ask(address, "wchp")).isEqualTo("/app/public\n\t" + session + "\n\n");
+        assertThat(RawConnection.ask(address, "wchc")).isEqualTo(session + "\n\t/app/public\n\n");
+        for (String word : List.of("srst", "crst", "dirs")) {
+            assertThat(RawConnection.ask(address, word)).contains("not trusted");
+        }
+        assertThat(RawConnection.ask(address, "envi")).doesNotContain("java");
         for (String word : List.of("conf", "envi", "mntr", "stat")) {
             assertThat(RawConnection.ask(address, word)).isNotEmpty().doesNotContain(SUPER_HASH);
         }

@@ -9,23 +9,31 @@ import io.quorate.embedded.ZooKeeperPort;
 import io.quorate.embedded.testing.TestingServer;
 import io.quorate.remote.port.RawConnection.Packet;
 import java.io.ByteArrayOutputStream;
+import java.io.File;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.proto.CheckVersionRequest;
 import org.apache.zookeeper.proto.CreateRequest;
+import org.apache.zookeeper.proto.CreateTTLRequest;
 import org.apache.zookeeper.proto.ExistsRequest;
 import org.apache.zookeeper.proto.GetDataRequest;
 import org.apache.zookeeper.proto.GetSASLRequest;
+import org.apache.zookeeper.server.EphemeralType;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** The port reports measured figures, and says what it does not support. */
@@ -89,6 +97,82 @@ final class PortStatusTest {
                     .contains("\nClients:\n /127.0.0.1:", "(queued=0,recved=3,sent=3)");
             assertThat(RawConnection.ask(address, "wchs"))
                     .isEqualTo("1 connections watching 2 paths\nTotal watches:2\n");
+        }
+    }
+
+    @Test
+    void eachResetClearsOnlyItsOwnFigures() throws IOException {
+        try (TestingServer server = new TestingServer();
+                RawConnection client = RawConnection.open(server.getConnectString())) {
+            String address = server.getConnectString();
+            client.call(OpCode.exists, new ExistsRequest("/a", false));
+            assertThat(RawConnection.ask(address, "srst")).isEqualTo("Server stats reset.\n");
+            assertThat(table(address, "mntr", "\t"))
+                    .containsEntry("zk_packets_received", "1")
+                    .doesNotContainKey("zk_avg_latency");
+            assertThat(RawConnection.ask(address, "cons")).contains("recved=2,sent=2,sid=");
+            client.call(OpCode.exists, new ExistsRequest("/a", false));
+            assertThat(RawConnection.ask(address, "crst")).isEqualTo("Connection stats reset.\n");
+            assertThat(RawConnection.ask(address, "cons"))
+                    .contains("recved=0,sent=0,sid=")
+                    .doesNotContain("llat");
+            assertThat(table(address, "mntr", "\t")).containsKey("zk_avg_latency");
+        }
+    }
+
+    @Test
+    void listOfManyWatchesIsBoundedAndSaysSo() throws IOException {
+        try (TestingServer server = new TestingServer();
+                RawConnection client = RawConnection.open(server.getConnectString())) {
+            for (int i = 0; i < 100; i++) {
+                client.call(OpCode.exists, new ExistsRequest("/" + i + "n".repeat(10_000), true));
+            }
+            for (String word : List.of("wchp", "wchc")) {
+                assertThat(RawConnection.ask(server.getConnectString(), word))
+                        .hasSizeBetween(100_000, 512 * 1024)
+                        .endsWith("The list is incomplete; wchs counts all watches.\n");
+            }
+        }
+    }
+
+    @Test
+    void wordsDescribeTheJvmAndTheFiles(@TempDir Path directory) throws IOException {
+        try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.durable(directory, 1).start();
+                ZooKeeperPort port = ensemble.openZooKeeperPort()) {
+            String address = port.connectString();
+            assertThat(RawConnection.ask(address, "envi"))
+                    .contains("\njava.version=" + System.getProperty("java.version") + "\n");
+            assertThat(RawConnection.ask(address, "gtmk")).isEqualTo("0");
+            await().untilAsserted(() -> {
+                long log = size(directory, "seg-");
+                assertThat(log).isPositive();
+                assertThat(RawConnection.ask(address, "dirs"))
+                        .isEqualTo("datadir_size: " + (size(directory, "") - log) + "\nlogdir_size: " + log + "\n");
+            });
+        }
+    }
+
+    private static long size(Path directory, String prefix) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            // The member has a directory of its own within that of the ensemble.
+            return files.filter(file -> !directory.equals(file.getParent()))
+                    .map(Path::toFile)
+                    .filter(file -> file.isFile() && file.getName().startsWith(prefix))
+                    .mapToLong(File::length)
+                    .sum();
+        }
+    }
+
+    @Test
+    void timeToLiveHasZooKeepersLimit() throws IOException {
+        try (TestingServer server = new TestingServer();
+                RawConnection client = RawConnection.open(server.getConnectString())) {
+            int flag = CreateMode.PERSISTENT_WITH_TTL.toFlag();
+            long most = EphemeralType.TTL.maxValue();
+            assertThat(client.call(OpCode.createTTL, new CreateTTLRequest("/a", null, OPEN_ACL_UNSAFE, flag, most + 1)))
+                    .isEqualTo(Code.BADARGUMENTS.intValue());
+            assertThat(client.call(OpCode.createTTL, new CreateTTLRequest("/a", null, OPEN_ACL_UNSAFE, flag, most)))
+                    .isZero();
         }
     }
 
