@@ -42,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The port for other machines protects the nodes of the clients in the member's process. */
 @Timeout(120)
+@SuppressWarnings("try") // Closing a ZooKeeper client can be interrupted, which fails the test.
 final class TlsAccessTest {
 
     private static final String PASSWORD = "changeit";
