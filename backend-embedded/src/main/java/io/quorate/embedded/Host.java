@@ -367,6 +367,11 @@ final class Host implements ServedEnsemble {
     }
 
     @Override
+    public HeapBudget heap() {
+        return new HeapBudget(environment.heapBytes(slots.get(0).id()));
+    }
+
+    @Override
     public List<Integer> ids() {
         return slots.stream().map(MemberSlot::id).toList();
     }

@@ -31,7 +31,9 @@ final class ZooKeeperPortTest {
 
     private static final int HANDSHAKE_BYTES = 44;
 
+    private static final int EXISTS = 3;
     private static final int GET_DATA = 4;
+    private static final int SET_DATA = 5;
     private static final int MULTI_READ = 22;
     private static final int CLOSE_SESSION = -11;
 
@@ -336,5 +338,37 @@ final class ZooKeeperPortTest {
     private static void ping(Socket socket) throws IOException {
         socket.getOutputStream()
                 .write(ByteBuffer.allocate(12).putInt(8).putInt(-2).putInt(11).array());
+    }
+
+    /** The replies are far larger than the allowance of a connection, so most reads wait while later writes have arrived. */
+    @Test
+    void pipelinedReadDoesNotShowALaterWrite() throws Exception {
+        createLargeNode();
+        int pairs = 60;
+        ByteBuffer requests = ByteBuffer.allocate(20_000);
+        for (int i = 0; i < pairs; i++) {
+            ByteBuffer update = ByteBuffer.allocate(13)
+                    .putInt(1)
+                    .put((byte) '/')
+                    .putInt(0)
+                    .putInt(-1)
+                    .flip();
+            requests.put(request(1, SET_DATA, update));
+            requests.put(request(2, GET_DATA, dataOf(i % 2 == 0 ? "/large" : "/")));
+            requests.put(request(3, EXISTS, dataOf("/")));
+        }
+        try (Socket socket = connect()) {
+            assertThat(handshake(socket, 0, 0, new byte[16], false)).hasSize(36);
+            socket.getOutputStream().write(requests.array(), 0, requests.position());
+            assertThat(answerTo("ruok")).isEqualTo("imok");
+            DataInputStream input = new DataInputStream(socket.getInputStream());
+            for (int version = 1; version <= pairs; version++) {
+                input.skipNBytes(input.readInt());
+                input.skipNBytes(input.readInt());
+                // The version follows the header and four longs.
+                assertThat(ByteBuffer.wrap(input.readNBytes(input.readInt())).getInt(48))
+                        .isEqualTo(version);
+            }
+        }
     }
 }

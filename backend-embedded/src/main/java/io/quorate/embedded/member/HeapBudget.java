@@ -19,6 +19,11 @@ public record HeapBudget(long heapBytes) {
         return heapBytes / 8;
     }
 
+    /** Returns how much the connections of a ZooKeeper port may take together. One array must be able to hold half of it. */
+    public long portBytes() {
+        return Math.min(1L << 30, heapBytes / 8);
+    }
+
     /** Returns how much the log may take before its beginning must be replaced by a snapshot. */
     long logBytes() {
         return heapBytes / 16;

@@ -8,27 +8,25 @@ import io.quorate.embedded.tree.MalformedDataException;
 import io.quorate.embedded.tree.Request;
 import io.quorate.embedded.tree.Result;
 import io.quorate.embedded.tree.SessionView;
-import io.quorate.embedded.tree.TreeOp;
 import io.quorate.embedded.tree.Txn;
+import io.quorate.embedded.zookeeper.Replies.Exchange;
 import io.quorate.spi.internal.EscapingLogger;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
  * One connection of a client: first the handshake, then requests, which are answered in their order. Confined to the loop.
  *
- * <p>Writes leave for the leader as soon as they arrive. Every other request is answered from the member's state when everything before it has
- * been answered.
+ * <p>Writes leave for the leader without waiting for earlier replies. Every other request is answered from the member's state when everything before it has
+ * been answered. The connection works in steps, for which the {@link RequestScheduler} gives it time.
  */
 final class Client {
 
@@ -39,16 +37,13 @@ final class Client {
 
     static final long MAX_TIMEOUT_MILLIS = 60_000;
 
-    private static final int PING_XID = -2;
-    private static final int EVENT_XID = -1;
+    /** The cost from which a read does not run outside its turn in a round that is already too long. */
+    private static final int EXPENSIVE_BYTES = 64 << 10;
 
-    /** The state of an event: connected. */
-    private static final int CONNECTED = 3;
-
-    /** A connection is read as long as no more requests wait than this, with no more bytes, and no more bytes of replies. */
-    private static final int MAX_WAITING = 1_000;
-
-    private static final int MAX_BYTES = 4 << 20;
+    private static final LimitLog.Reached EXPENSIVE = new LimitLog.Reached(
+            EXPENSIVE_BYTES,
+            "bytes in a read between two writes while the port is busy",
+            "wait for large replies before the next write");
 
     private static final int LETTERS = 4;
 
@@ -60,38 +55,24 @@ final class Client {
         ENDED
     }
 
-    /** A request, and its answer once there is one. */
-    private static final class Exchange {
-        final int xid;
-        final int bytes;
-        final long arrivalNanos;
-
-        /** Whether the connection ends after the answer. */
-        boolean isLast;
-
-        @Nullable
-        Answer answer;
-
-        Exchange(int xid, int bytes, long arrivalNanos) {
-            this.xid = xid;
-            this.bytes = bytes;
-            this.arrivalNanos = arrivalNanos;
-        }
-    }
+    /** A frame that waits for its turn. */
+    private record Arrival(ByteBuffer frame, long nanos) {}
 
     private final MemberClients clients;
     private final ClientSocket socket;
     private final RandomGenerator random;
     private final long connection;
-    private final ArrayDeque<Exchange> exchanges = new ArrayDeque<>();
-    private final List<ByteBuffer> early = new ArrayList<>(0);
+    private final PortResources resources;
+    private final RequestScheduler.Task task = new RequestScheduler.Task(this::step);
+    private final Replies replies;
     private final Traffic traffic = new Traffic();
     private Stage stage = Stage.NEW;
     private long session;
     private int timeoutMillis;
     private long signNanos;
     private long heardNanos;
-    private long waitingBytes;
+    private int writesInFlight;
+    private ArrayDeque<Arrival> arrivals = new ArrayDeque<>(2);
     private Identities identities = new Identities(List.of(), new Subtrees(Set.of()));
 
     Client(MemberClients clients, ClientSocket socket, RandomGenerator random) {
@@ -99,6 +80,8 @@ final class Client {
         this.socket = socket;
         this.random = random;
         this.connection = random.nextLong();
+        this.resources = clients.resources();
+        this.replies = new Replies(clients, socket, traffic);
         socket.onSent(this::onSent);
     }
 
@@ -125,7 +108,13 @@ final class Client {
 
     ConnectionStatus status() {
         return new ConnectionStatus(
-                address(), socket.port(), socket.isReading(), exchanges.size(), session, timeoutMillis, traffic);
+                address(),
+                socket.port(),
+                socket.isReading(),
+                replies.size() + arrivals.size(),
+                session,
+                timeoutMillis,
+                traffic);
     }
 
     // ---- the end
@@ -133,12 +122,41 @@ final class Client {
     /** Ends the connection without a message. The session lives on until it expires. */
     void end() {
         if (stage != Stage.ENDED) {
-            stage = Stage.ENDED;
-            exchanges.clear();
-            early.clear();
-            clients.remove(this);
+            leave();
             socket.close();
+            socket.output().clear();
         }
+    }
+
+    /** Ends the connection because of a limit, and logs which one. */
+    void endAt(LimitLog.Reached limit) {
+        if (stage != Stage.ENDED) {
+            end();
+            resources.limits().closed(address(), limit);
+        }
+    }
+
+    private void leave() {
+        stage = Stage.ENDED;
+        replies.clear();
+        arrivals.forEach(arrival -> socket.taken(arrival.frame()));
+        arrivals.clear();
+        clients.window().forget(task);
+        clients.remove(this);
+    }
+
+    boolean hasEnded() {
+        return stage == Stage.ENDED;
+    }
+
+    /** Charges the connection for memory that stays. If the budget is exceeded, this or another connection ends. */
+    void hold(long bytes) {
+        socket.account().hold(bytes);
+        resources.memory().enforce();
+    }
+
+    void release(long bytes) {
+        socket.account().hold(-bytes);
     }
 
     /** Ends the connection because of a defect, which must not harm the member. */
@@ -160,9 +178,7 @@ final class Client {
 
     /** Ends the connection after everything that was written is sent. */
     private void finish() {
-        stage = Stage.ENDED;
-        early.clear();
-        clients.remove(this);
+        leave();
         socket.closeAfterSending();
     }
 
@@ -178,12 +194,39 @@ final class Client {
     void receive(List<ByteBuffer> frames) {
         clients.traffic().countReceived(frames.size());
         traffic.countReceived(frames.size());
+        if (stage == Stage.ENDED) {
+            frames.forEach(socket::taken);
+            return;
+        }
+        if (arrivals.isEmpty()) {
+            // A queue never shrinks, and the budget does not count an empty one.
+            arrivals = new ArrayDeque<>(frames.size());
+        }
+        frames.forEach(
+                frame -> arrivals.add(new Arrival(frame, clients.ensemble().roundNanos())));
+        schedule();
+        run(this::giveSignOfLife);
+    }
+
+    private void schedule() {
+        if (replies.isNextDue() || !arrivals.isEmpty()) {
+            resources.scheduler().schedule(task);
+        }
+    }
+
+    /** Writes one reply or begins one request. Returns whether it did. */
+    private boolean step() {
         try {
-            for (ByteBuffer frame : frames) {
-                receive(frame);
+            if (replies.isNextDue() && replies.mayWrite()) {
+                replyNext();
+                return true;
             }
-            if (stage == Stage.OPEN) {
-                giveSignOfLife();
+            Arrival next = arrivals.peek();
+            if (next != null && mayBegin(next.frame())) {
+                socket.taken(arrivals.remove().frame());
+                receive(next.frame(), next.nanos());
+                resources.memory().enforce();
+                return true;
             }
         } catch (MalformedDataException e) {
             socket.refuse(e);
@@ -194,10 +237,25 @@ final class Client {
         } catch (RuntimeException | Error e) {
             fail(e);
         }
-        throttle();
+        return false;
     }
 
-    private void receive(ByteBuffer frame) throws IOException {
+    private boolean mayBegin(ByteBuffer frame) {
+        if (stage != Stage.OPEN) {
+            return stage != Stage.OPENING;
+        }
+        int type = frame.remaining() < 2 * Integer.BYTES ? OpCode.PING : frame.getInt(Integer.BYTES);
+        if (type == OpCode.PING) {
+            return replies.mayWrite();
+        } else if (type == OpCode.CLOSE_SESSION || ClientWrite.isWrite(type)) {
+            return replies.hasRoom()
+                    && replies.areReadsCheap()
+                    && clients.window().admits(task);
+        }
+        return replies.hasRoom();
+    }
+
+    private void receive(ByteBuffer frame, long arrivalNanos) throws IOException {
         switch (stage) {
             case NEW -> {
                 clients.greet(this);
@@ -211,8 +269,7 @@ final class Client {
                     connect(new RecordInput(frame));
                 }
             }
-            case OPENING -> early.add(frame);
-            case OPEN -> request(new RecordInput(frame));
+            case OPEN -> request(frame, arrivalNanos);
             default -> {
                 // The client has asked for the end, or does not know of it yet.
             }
@@ -224,16 +281,11 @@ final class Client {
         if (!socket.isOpen()) {
             end();
         }
-        run(this::advance);
-        throttle();
-    }
-
-    /** Has the connection read only as long as not too much waits. */
-    private void throttle() {
-        socket.setReading(early.isEmpty()
-                && exchanges.size() < MAX_WAITING
-                && waitingBytes < MAX_BYTES
-                && socket.output().pending() < MAX_BYTES);
+        if (!arrivals.isEmpty() || replies.isNextDue()) {
+            // The client is alive, although its pings wait behind these requests.
+            run(this::giveSignOfLife);
+            schedule();
+        }
     }
 
     // ---- the handshake
@@ -280,6 +332,8 @@ final class Client {
                 (index, result) -> {
                     if (result instanceof Result.Done) {
                         begin(index, timeoutMillis, password, withReadOnly);
+                    } else if (result instanceof Result.LimitExceeded exceeded) {
+                        endAt(LimitLog.Reached.of(exceeded));
                     } else {
                         end();
                     }
@@ -316,51 +370,33 @@ final class Client {
         heardNanos = clients.ensemble().roundNanos();
         clients.begin(id, this);
         stage = Stage.OPEN;
-        respond(timeoutMillis, id, password, withReadOnly);
-        List<ByteBuffer> frames = List.copyOf(early);
-        early.clear();
-        if (!frames.isEmpty()) {
-            receive(frames);
-        }
+        replies.writeSession(timeoutMillis, id, password, withReadOnly);
+        schedule();
     }
 
     /** Tells the client that its session does not exist any more. */
     private void reject(boolean withReadOnly) {
-        respond(0, 0, new byte[Txn.OpenSession.PASSWORD_BYTES], withReadOnly);
+        replies.writeSession(0, 0, new byte[Txn.OpenSession.PASSWORD_BYTES], withReadOnly);
         finish();
-    }
-
-    private void respond(int timeoutMillis, long id, byte[] password, boolean withReadOnly) {
-        RecordOutput output = socket.output();
-        int begin = output.begin();
-        output.int32(0);
-        output.int32(timeoutMillis);
-        output.int64(id);
-        output.buffer(password);
-        if (withReadOnly) {
-            output.flag(false);
-        }
-        send(begin);
     }
 
     // ---- requests
 
-    private void request(RecordInput input) {
+    private void request(ByteBuffer frame, long arrivalNanos) {
+        RecordInput input = new RecordInput(frame);
         int xid = input.int32();
         int type = input.int32();
         if (type == OpCode.PING) {
-            reply(PING_XID, output -> ErrorCode.OK);
+            replies.writePong();
             return;
         }
-        Exchange exchange =
-                new Exchange(xid, input.remaining(), clients.ensemble().roundNanos());
-        exchanges.add(exchange);
-        waitingBytes += exchange.bytes;
+        Exchange exchange = replies.add(xid, arrivalNanos, FrameReader.heapBytes(frame));
         if (ClientWrite.isWrite(type)) {
             write(exchange, type, input);
         } else if (type == OpCode.CLOSE_SESSION) {
             stage = Stage.CLOSING;
             exchange.isLast = true;
+            writesInFlight++;
             control(
                     new Request.CloseSession(session, false),
                     (index, result) -> answer(exchange, output -> ErrorCode.OK));
@@ -371,12 +407,19 @@ final class Client {
         } else if (ClientRead.isRead(type)) {
             Identities sender = identities;
             exchange.answer = output -> read(type, input, sender, output);
+            replies.expect(exchange, () -> cost(type, frame));
         } else {
             stage = Stage.CLOSING;
             exchange.isLast = true;
             exchange.answer = UnsupportedRequests.refuse(type, address(), clients);
         }
-        advance();
+    }
+
+    private long cost(int type, ByteBuffer unread) {
+        return clients.member()
+                .map(member -> new Nodes(member.state(), identities.subtrees()))
+                .map(nodes -> ClientRead.cost(type, new RecordInput(unread.duplicate()), nodes))
+                .orElse(0L);
     }
 
     private int read(int type, RecordInput input, Identities sender, RecordOutput output) {
@@ -395,30 +438,50 @@ final class Client {
         } catch (MalformedDataException e) {
             exchange.answer = output -> ErrorCode.MARSHALLING_ERROR;
             return;
+        } catch (LimitReachedException e) {
+            resources.limits().refused(address(), e.limit);
+            exchange.answer = output -> ErrorCode.BAD_ARGUMENTS;
+            return;
         }
+        write.exceededLimit().ifPresent(limit -> resources.limits().refused(address(), limit));
         exchange.answer = write.refusal();
         Optional<Member> serving = clients.member();
         if (write.needsRoom()
                 && serving.filter(member -> member.serving().refusesWrites()).isPresent()) {
             // A server whose disk is full does not answer at all.
             exchange.answer = output -> ErrorCode.SYSTEM_ERROR;
+            warn("disk", "the disks of the members are full; delete nodes or add space");
         }
         if (exchange.answer == null && serving.isPresent() && !serving.get().allowsLongPaths()) {
             exchange.answer = write.refusalOfLongPath();
+            if (exchange.answer != null) {
+                warn("long path", "a name is too long for members of an earlier release; upgrade all members");
+            }
         }
+        Request batch = new Request.Batch(session, connection, identities.all(), write.ops());
+        replies.resize(exchange, batch.weight());
         if (exchange.answer == null) {
-            submit(write.ops(), result -> {
-                if (clients.faults().breaks(session, Interference.Message.WRITE_REPLY)) {
-                    end();
-                    return;
-                }
-                Member member = clients.member().orElseThrow();
-                answer(
-                        exchange,
-                        write.answer(
-                                result, clients.lastChanges(), member.state().changedNodes()));
-            });
+            writesInFlight++;
+            submit(batch, result -> written(exchange, write, result));
         }
+    }
+
+    private void warn(String kind, String reason) {
+        resources.limits().warn(kind, "refused a request of a ZooKeeper client at " + address() + ": " + reason);
+    }
+
+    private void written(Exchange exchange, ClientWrite write, Result result) {
+        writesInFlight--;
+        if (clients.faults().breaks(session, Interference.Message.WRITE_REPLY)) {
+            end();
+            return;
+        } else if (result instanceof Result.LimitExceeded exceeded) {
+            resources.limits().refused(address(), LimitLog.Reached.of(exceeded));
+        }
+        Member member = clients.member().orElseThrow();
+        answer(
+                exchange,
+                write.answer(result, clients.lastChanges(), member.state().changedNodes()));
     }
 
     /** Adds what the client proves to be; the address is known already. The connection ends if the scheme is unknown, as at a server. */
@@ -429,8 +492,13 @@ final class Client {
         Optional<Identities> proven = clients.settings()
                 .access()
                 .authenticate(identities, scheme, credentials == null ? new byte[0] : credentials);
+        long before = identities.heapBytes();
         identities = proven.orElse(identities);
+        socket.account().hold(identities.heapBytes() - before);
         if (proven.isEmpty()) {
+            if (scheme.equals("digest")) {
+                resources.limits().closed(address(), Identities.LIMIT);
+            }
             stage = Stage.CLOSING;
             exchange.isLast = true;
         }
@@ -454,21 +522,32 @@ final class Client {
 
     /** Reminds the leader of the session unless it has heard of it lately. */
     private void giveSignOfLife() {
-        if (clients.ensemble().roundNanos() - heardNanos > signNanos) {
-            submit(List.of(), result -> {});
+        if (stage == Stage.OPEN && clients.ensemble().roundNanos() - heardNanos > signNanos) {
+            submit(new Request.Batch(session, connection, List.of(), List.of()), result -> {});
         }
     }
 
-    private void submit(List<TreeOp> ops, Consumer<Result> outcome) {
+    /** Sends a batch to the leader. It keeps its place in the window until the leader answers, even if the connection ends. */
+    private void submit(Request batch, Consumer<Result> outcome) {
         heardNanos = clients.ensemble().roundNanos();
-        control(new Request.Batch(session, connection, identities.all(), ops), (index, result) -> {
-            boolean overloaded =
-                    result instanceof Result.LimitExceeded exceeded && exceeded.limit() == Limit.WAITING_BYTES;
-            if (overloaded || result instanceof Result.Moved || result instanceof Result.SessionGone) {
-                end();
-            } else {
-                outcome.accept(result);
-            }
+        Serving serving = clients.member().map(Member::requireServing).orElse(null);
+        if (serving == null) {
+            end();
+            return;
+        }
+        long weight = batch.weight();
+        clients.window().sent(weight, serving.windowBytes() / 2);
+        serving.control(batch, (index, result) -> {
+            run(() -> {
+                if (result instanceof Result.LimitExceeded exceeded && exceeded.limit() == Limit.WAITING_BYTES) {
+                    endAt(LimitLog.Reached.of(exceeded));
+                } else if (result instanceof Result.Moved || result instanceof Result.SessionGone) {
+                    end();
+                } else {
+                    outcome.accept(result);
+                }
+            });
+            clients.window().answered(weight);
         });
     }
 
@@ -485,71 +564,35 @@ final class Client {
 
     private void answer(Exchange exchange, Answer answer) {
         exchange.answer = answer;
-        advance();
+        if (writesInFlight > 0) {
+            resources.scheduler().runNow(this::replyBeforeLaterWrites);
+        }
+        schedule();
     }
 
-    /** Writes the replies that are due, as long as the client receives them. */
-    private void advance() {
-        while (socket.output().pending() < MAX_BYTES) {
-            Exchange next = exchanges.peek();
-            Answer answer = next == null ? null : next.answer;
-            if (next == null || answer == null) {
-                return;
-            }
-            exchanges.remove();
-            waitingBytes -= next.bytes;
-            reply(next.xid, answer);
-            long latency = Math.max(0, clients.ensemble().nanos() - next.arrivalNanos);
-            clients.traffic().countAnswered(latency);
-            traffic.countAnswered(latency);
-            if (next.isLast) {
-                finish();
+    /** Writes the due replies at once, because a read must not show a write that the client has sent after it. */
+    private void replyBeforeLaterWrites() {
+        while (replies.isNextDue()) {
+            if (resources.scheduler().isOverdrawn() && replies.nextCost() > EXPENSIVE_BYTES) {
+                endAt(EXPENSIVE);
+            } else {
+                replyNext();
             }
         }
     }
 
-    private void reply(int xid, Answer answer) {
-        // An answer may send events, which come before it.
-        RecordOutput body = clients.scratch();
-        // An earlier answer may have failed halfway.
-        body.cut(0);
-        int error;
-        try {
-            error = answer.write(body);
-        } catch (MalformedDataException e) {
-            error = ErrorCode.MARSHALLING_ERROR;
+    private void replyNext() {
+        if (replies.writeNext()) {
+            finish();
         }
-        // Only the refusal of SASL has both an error and a body.
-        if (error != ErrorCode.OK && error != ErrorCode.AUTH_FAILED) {
-            body.cut(0);
-        }
-        int begin = header(xid, clients.member().map(Member::applied).orElse(0L), error);
-        socket.output().takeAll(body);
-        send(begin);
     }
 
     void sendEvent(int type, String path, long zxid) {
-        int begin = header(EVENT_XID, zxid, ErrorCode.OK);
-        RecordOutput output = socket.output();
-        output.int32(type);
-        output.int32(CONNECTED);
-        output.text(path);
-        send(begin);
-    }
-
-    private int header(int xid, long zxid, int error) {
-        RecordOutput output = socket.output();
-        int begin = output.begin();
-        output.int32(xid);
-        output.int64(zxid);
-        output.int32(error);
-        return begin;
-    }
-
-    private void send(int begin) {
-        socket.output().end(begin);
-        clients.traffic().countSent();
-        traffic.countSent();
-        socket.sendSoon();
+        long most = resources.memory().limit() / 2;
+        if (socket.output().pending() > most) {
+            endAt(new LimitLog.Reached(most, "bytes of unread events and replies", "the client must read faster"));
+        } else if (stage != Stage.ENDED) {
+            replies.writeEvent(type, path, zxid);
+        }
     }
 }

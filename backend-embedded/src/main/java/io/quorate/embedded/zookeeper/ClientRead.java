@@ -7,12 +7,16 @@ import io.quorate.embedded.tree.MalformedDataException;
 import io.quorate.embedded.tree.Stat;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 
 /** Answers requests that change nothing, from the state of the client's member as it is. Confined to the loop. */
 final class ClientRead {
 
     /** A multiple read ends with an error when its reply has more bytes. ZooKeeper's clients accept no more by default. */
     private static final int MAX_MULTI_BYTES = 4 << 20;
+
+    /** The assumed size of the name of a child. */
+    private static final int NAME_BYTES = 64;
 
     private final Client client;
     private final Identities identities;
@@ -51,6 +55,34 @@ final class ClientRead {
                     OpCode.RECONFIG -> true;
             default -> false;
         };
+    }
+
+    /** Estimates the work of a read in the bytes that it examines. A read that may visit many nodes counts as the largest reply. */
+    static long cost(int type, RecordInput input, Nodes nodes) {
+        return switch (type) {
+            case OpCode.MULTI_READ,
+                    OpCode.GET_EPHEMERALS,
+                    OpCode.GET_ALL_CHILDREN_NUMBER,
+                    OpCode.SET_WATCHES,
+                    OpCode.SET_WATCHES_2 -> MAX_MULTI_BYTES;
+            case OpCode.EXISTS, OpCode.GET_ACL -> cost(input, nodes, stat -> 0);
+            case OpCode.GET_DATA -> cost(input, nodes, Stat::dataLength);
+            case OpCode.GET_CHILDREN, OpCode.GET_CHILDREN_2 ->
+                cost(input, nodes, stat -> (long) NAME_BYTES * stat.children());
+            default -> 0;
+        };
+    }
+
+    private static long cost(RecordInput input, Nodes nodes, ToLongFunction<Stat> content) {
+        try {
+            String path = input.text();
+            return nodes.stat(path)
+                    .map(stat -> content.applyAsLong(stat) + nodes.access(path).sizeInBytes())
+                    .orElse(0L);
+        } catch (MalformedDataException e) {
+            // The answer reports the error.
+            return 0;
+        }
     }
 
     int answer(int type, RecordInput input, RecordOutput output) {
@@ -163,8 +195,8 @@ final class ClientRead {
                 MultiHeader.writeError(output, error);
             }
             if (output.pending() > MAX_MULTI_BYTES) {
-                throw new MalformedDataException(
-                        "the reply to a multiple read has at most " + MAX_MULTI_BYTES + " bytes");
+                throw new LimitReachedException(
+                        LimitLog.Reached.ofSize(MAX_MULTI_BYTES, "bytes in the reply to a multiRead"));
             }
         }
         MultiHeader.writeEnd(output);

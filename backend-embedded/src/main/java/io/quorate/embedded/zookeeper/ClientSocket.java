@@ -4,6 +4,7 @@ import io.quorate.embedded.tree.MalformedDataException;
 import io.quorate.spi.internal.EscapingLogger;
 import java.io.EOFException;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.CancelledKeyException;
@@ -11,6 +12,7 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,7 +33,12 @@ final class ClientSocket {
     /** The most bytes of one write. The JDK copies all of them, even if the socket takes only a few. */
     private static final int WRITE_BYTES = 128 << 10;
 
+    /** The estimated heap of an idle connection without TLS. */
+    private static final int IDLE_BYTES = 4 << 10;
+
     private final ServedEnsemble ensemble;
+    private final PortResources resources;
+    private final MemoryBudget.Account account;
     private final SocketChannel channel;
     private final SelectionKey key;
     private final String address;
@@ -41,13 +48,17 @@ final class ClientSocket {
     // Confined to the port's thread.
     private final FrameReader frames;
 
+    // Guarded by this object.
+    private long unreadBytes;
+    private boolean reading = true;
+
     // Confined to the loop.
     private final RecordOutput output = new RecordOutput();
     private boolean sending;
     private boolean closing;
     private boolean inputEnded;
     private boolean outputEnded;
-    private boolean reading = true;
+    private int outputBytes;
     private Runnable onSent = () -> {};
 
     /**
@@ -59,6 +70,7 @@ final class ClientSocket {
     ClientSocket(
             ServedEnsemble ensemble,
             PortSettings settings,
+            PortResources resources,
             SocketChannel channel,
             SelectionKey key,
             @Nullable SSLEngine engine)
@@ -71,6 +83,13 @@ final class ClientSocket {
         this.address = remote.getAddress().getHostAddress();
         this.port = remote.getPort();
         this.tls = engine == null ? null : new TlsChannel(channel, engine);
+        this.resources = resources;
+        this.account = resources.memory().open(address, this::evict);
+        account.hold(IDLE_BYTES + (tls == null ? 0 : TlsChannel.HEAP_BYTES));
+    }
+
+    MemoryBudget.Account account() {
+        return account;
     }
 
     String address() {
@@ -87,7 +106,7 @@ final class ClientSocket {
         return port;
     }
 
-    boolean isReading() {
+    synchronized boolean isReading() {
         return reading;
     }
 
@@ -114,10 +133,45 @@ final class ClientSocket {
         } else if (count < 0) {
             throw new EOFException("the client has closed the connection");
         }
-        return frames.read(bytes.flip());
+        int before = frames.heapBytes();
+        List<ByteBuffer> complete = frames.read(bytes.flip());
+        long arrived = 0;
+        for (ByteBuffer frame : complete) {
+            arrived += FrameReader.heapBytes(frame);
+        }
+        account.transit(arrived + frames.heapBytes() - before);
+        addUnread(arrived);
+        return complete;
+    }
+
+    /** Counts the frames that the loop has not taken yet, and reads only while they are within the allowance. */
+    private synchronized void addUnread(long bytes) {
+        unreadBytes += bytes;
+        boolean hasRoom = unreadBytes < resources.memory().allowance();
+        if (reading != hasRoom) {
+            reading = hasRoom;
+            setInterest(SelectionKey.OP_READ, hasRoom);
+        }
     }
 
     // ---- the loop
+
+    /** Releases a frame that {@link #read} has returned. */
+    void taken(ByteBuffer frame) {
+        account.transit(-FrameReader.heapBytes(frame));
+        addUnread(-FrameReader.heapBytes(frame));
+    }
+
+    private void evict() {
+        close();
+        output.clear();
+        onSent.run();
+    }
+
+    private void chargeOutput() {
+        account.transit(output.heapBytes() - outputBytes);
+        outputBytes = output.heapBytes();
+    }
 
     RecordOutput output() {
         return output;
@@ -135,6 +189,7 @@ final class ClientSocket {
 
     /** Has everything sent in the next round of the loop. */
     void sendSoon() {
+        chargeOutput();
         if (!sending) {
             sending = true;
             ensemble.submit(this::send);
@@ -144,6 +199,7 @@ final class ClientSocket {
     void send() {
         sending = false;
         sendPending();
+        chargeOutput();
         onSent.run();
     }
 
@@ -185,22 +241,19 @@ final class ClientSocket {
             close();
         } else {
             // If the connection were closed with unread input, a reset could overtake what was sent.
-            ensemble.runAfter(LINGERING, this::close);
+            ensemble.runAfter(LINGERING, closer(new WeakReference<>(this)));
         }
+    }
+
+    /** Returns a task that does not keep a socket in the heap after it has left the budget. The selector keeps an open one. */
+    private static Runnable closer(WeakReference<ClientSocket> socket) {
+        return () -> Optional.ofNullable(socket.get()).ifPresent(ClientSocket::close);
     }
 
     private void onEndOfInput() {
         inputEnded = true;
         if (outputEnded) {
             close();
-        }
-    }
-
-    /** Reads more, or lets the client feel that too much waits. */
-    void setReading(boolean value) {
-        if (reading != value) {
-            reading = value;
-            setInterest(SelectionKey.OP_READ, value);
         }
     }
 
@@ -218,7 +271,12 @@ final class ClientSocket {
     }
 
     void refuse(MalformedDataException reason) {
-        log.warn("closed the connection of a ZooKeeper client at {}: {}", address, reason.getMessage());
+        // The cause tells a failed TLS handshake from a bad frame.
+        resources
+                .limits()
+                .warn(
+                        reason.getCause() == null ? "frame" : "TLS",
+                        "closed the connection of a ZooKeeper client at " + address + ": " + reason.getMessage());
     }
 
     void closeAfterSending() {
@@ -228,8 +286,11 @@ final class ClientSocket {
 
     /** Closes the connection. Idempotent; any thread may call this. */
     void close() {
+        account.close();
         try {
             channel.close();
+            // The selector keeps the connection and its file until its next round.
+            key.selector().wakeup();
         } catch (IOException e) {
             log.debug("could not close the connection of a ZooKeeper client at {}", address, e);
         }

@@ -38,15 +38,22 @@ final class ClientWrite {
     /** Fails always, because the state holds none of ZooKeeper's own nodes. */
     private static final TreeOp FAILING = new TreeOp.Check(NodePath.ZOOKEEPER, TreeOp.ANY_VERSION);
 
-    /** An operation, and the error that it fails with whatever the state is. */
-    private record Item(int type, TreeOp op, int error) {
+    /** The most heap of the access lists of one write. An entry of the scheme {@code auth} grows by a factor of thousands. */
+    private static final int MAX_ACCESS_BYTES = 8 << 20;
+
+    /** An operation, the error that it fails with whatever the state is, and the limit that causes this error. */
+    private record Item(int type, TreeOp op, int error, LimitLog.@Nullable Reached limit) {
 
         Item(int type, TreeOp op) {
-            this(type, op, ErrorCode.OK);
+            this(type, op, ErrorCode.OK, null);
         }
 
         Item(int type, int error) {
-            this(type, FAILING, error);
+            this(type, error, null);
+        }
+
+        Item(int type, int error, LimitLog.@Nullable Reached limit) {
+            this(type, FAILING, error, limit);
         }
     }
 
@@ -80,6 +87,7 @@ final class ClientWrite {
      *
      * @param client what the client has proven to be
      * @throws MalformedDataException if the bytes are none
+     * @throws LimitReachedException if its access lists take too much memory
      */
     static ClientWrite read(int type, RecordInput input, Identities client) {
         if (type != OpCode.MULTI) {
@@ -87,8 +95,16 @@ final class ClientWrite {
             return new ClientWrite(false, List.of(confine(item, client.subtrees())));
         }
         List<Item> items = new ArrayList<>();
+        long accessBytes = 0;
         for (MultiHeader header = MultiHeader.read(input); !header.done(); header = MultiHeader.read(input)) {
-            items.add(confine(readItem(header.type(), input, client), client.subtrees()));
+            Item item = readItem(header.type(), input, client);
+            accessBytes +=
+                    item.op() instanceof TreeOp.Create create ? create.access().sizeInBytes() : 0;
+            if (accessBytes > MAX_ACCESS_BYTES) {
+                throw new LimitReachedException(
+                        LimitLog.Reached.ofSize(MAX_ACCESS_BYTES, "bytes in the access lists of one multi"));
+            }
+            items.add(confine(item, client.subtrees()));
         }
         return new ClientWrite(true, items);
     }
@@ -125,14 +141,14 @@ final class ClientWrite {
                 int error = NodePath.isZooKeepers(path) ? ErrorCode.NO_AUTH : ErrorCode.BAD_ARGUMENTS;
                 yield NodePath.isValid(path) && !NodePath.isZooKeepers(path) && !isTooLong(value)
                         ? new Item(type, new TreeOp.Update(path, value, version))
-                        : new Item(type, error);
+                        : new Item(type, error, exceeded(path, value));
             }
             case OpCode.CHECK -> {
                 String path = input.text();
                 int version = input.int32();
                 yield NodePath.isValid(path)
                         ? new Item(type, new TreeOp.Check(path, version))
-                        : new Item(type, ErrorCode.BAD_ARGUMENTS);
+                        : new Item(type, ErrorCode.BAD_ARGUMENTS, NodePath.exceededBy(path));
             }
             default -> throw new MalformedDataException("a multiple write cannot have an item of type " + type);
         };
@@ -140,12 +156,13 @@ final class ClientWrite {
 
     private static Item readPermit(RecordInput input, Identities client) {
         String path = input.text();
-        Optional<AccessList> access = client.resolve(input.access());
+        List<AccessList.Grant> asked = input.access();
+        Optional<AccessList> access = client.resolve(asked);
         int version = input.int32();
         if (!NodePath.isValid(path)) {
-            return new Item(OpCode.SET_ACL, ErrorCode.BAD_ARGUMENTS);
+            return new Item(OpCode.SET_ACL, ErrorCode.BAD_ARGUMENTS, NodePath.exceededBy(path));
         } else if (access.isEmpty()) {
-            return new Item(OpCode.SET_ACL, ErrorCode.INVALID_ACL);
+            return new Item(OpCode.SET_ACL, ErrorCode.INVALID_ACL, client.exceededBy(asked));
         }
         return NodePath.isZooKeepers(path)
                 ? new Item(OpCode.SET_ACL, ErrorCode.NO_AUTH)
@@ -155,25 +172,32 @@ final class ClientWrite {
     private static Item readCreate(int type, RecordInput input, Identities client) {
         String path = input.text();
         Bytes value = value(input);
-        Optional<AccessList> access = client.resolve(input.access());
+        List<AccessList.Grant> asked = input.access();
+        Optional<AccessList> access = client.resolve(asked);
         int flags = input.int32();
         long ttlMillis = type == OpCode.CREATE_TTL ? input.int64() : 0;
         if (flags < 0 || flags >= MODES.size() || path.indexOf('/') < 0 || isTooLong(value)) {
-            return new Item(type, ErrorCode.BAD_ARGUMENTS);
+            return new Item(type, ErrorCode.BAD_ARGUMENTS, exceeded(path, value));
         }
         CreateMode mode = type == OpCode.CREATE_CONTAINER ? CreateMode.CONTAINER : MODES.get(flags);
         if (mode.kind() == NodeKind.TTL ? ttlMillis <= 0 || ttlMillis > MAX_TTL_MILLIS : type == OpCode.CREATE_TTL) {
             return new Item(type, ErrorCode.BAD_ARGUMENTS);
         }
         if (access.isEmpty()) {
-            return new Item(type, ErrorCode.INVALID_ACL);
+            return new Item(type, ErrorCode.INVALID_ACL, client.exceededBy(asked));
         }
         if (NodePath.isZooKeepers(path)) {
             return new Item(type, path.equals(NodePath.ZOOKEEPER) ? ErrorCode.NODE_EXISTS : ErrorCode.NO_AUTH);
         }
         return NodePath.isValid(mode.isSequential() ? path + '0' : path)
                 ? new Item(type, new TreeOp.Create(path, value, mode, ttlMillis, access.get()))
-                : new Item(type, ErrorCode.BAD_ARGUMENTS);
+                : new Item(type, ErrorCode.BAD_ARGUMENTS, NodePath.exceededBy(mode.isSequential() ? path + '0' : path));
+    }
+
+    private static LimitLog.@Nullable Reached exceeded(String path, @Nullable Bytes value) {
+        return isTooLong(value)
+                ? LimitLog.Reached.ofSize(TreeLimits.HARD_DATA_BYTES, "bytes in one value")
+                : NodePath.exceededBy(path);
     }
 
     /** Returns whether a value is so long that no member takes it. A frame may have slightly more bytes. */
@@ -190,6 +214,16 @@ final class ClientWrite {
 
     List<TreeOp> ops() {
         return items.stream().map(Item::op).toList();
+    }
+
+    /** Returns the first limit that an operation exceeds whatever the state is. */
+    Optional<LimitLog.Reached> exceededLimit() {
+        for (Item item : items) {
+            if (item.limit() != null) {
+                return Optional.of(item.limit());
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns the answer if the first operation fails whatever the state is, or {@code null}. */

@@ -9,6 +9,7 @@ import io.quorate.spi.internal.Printable;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
@@ -24,6 +25,9 @@ record FourLetterWords(MemberClients clients, Client caller) {
 
     /** Names the ZooKeeper release whose behavior the port has. Clients match the whole line, including a date. */
     private static final String VERSION = "3.9.7-quorate, built on 01/01/2026 00:00 GMT";
+
+    /** The most characters of paths that {@code dump} examines. */
+    private static final int MAX_DUMP = 2 << 20;
 
     private static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests\n";
 
@@ -101,15 +105,23 @@ record FourLetterWords(MemberClients clients, Client caller) {
         Nodes nodes = new Nodes(member.state(), identities.subtrees());
         StringBuilder sessions = new StringBuilder("SessionTracker dump:\n");
         StringBuilder owned = new StringBuilder("ephemeral nodes dump:\n");
+        long examined = 0;
         for (SessionView session : member.state().sessions()) {
             if (Client.owns(session)) {
                 String id = "0x" + Long.toHexString(session.id());
                 sessions.append(id).append('\t').append(session.timeoutMillis()).append("ms\n");
-                owned.append(id).append(":\n");
-                nodes.ephemerals(session.id()).stream()
-                        .filter(path -> mayFind(path, nodes))
-                        .forEach(path -> owned.append('\t').append(path).append('\n'));
+                if (examined < MAX_DUMP) {
+                    List<String> paths = nodes.ephemerals(session.id());
+                    examined += paths.stream().mapToLong(String::length).sum();
+                    owned.append(id).append(":\n");
+                    paths.stream()
+                            .filter(path -> mayFind(path, nodes))
+                            .forEach(path -> owned.append('\t').append(path).append('\n'));
+                }
             }
+        }
+        if (examined >= MAX_DUMP) {
+            owned.append("The list ends at the limit of " + MAX_DUMP + " characters of paths.\n");
         }
         return sessions.append(owned).toString();
     }

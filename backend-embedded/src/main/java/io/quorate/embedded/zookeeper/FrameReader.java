@@ -14,6 +14,9 @@ import java.util.List;
  */
 final class FrameReader {
 
+    /** The estimated heap of the objects that hold a frame while it waits. */
+    private static final int FRAME_BYTES = 128;
+
     private static final byte[] NOTHING = new byte[0];
 
     private final int maxBytes;
@@ -57,6 +60,16 @@ final class FrameReader {
             size = 0;
         }
         return frames;
+    }
+
+    /** Returns the heap that the incomplete frame takes. */
+    int heapBytes() {
+        return partial.length;
+    }
+
+    /** Returns the estimated heap of a complete frame. */
+    static int heapBytes(ByteBuffer frame) {
+        return FRAME_BYTES + frame.capacity();
     }
 
     /** Returns whether the client has sent a word of four letters. */

@@ -8,9 +8,13 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The identities that a client has proven. Immutable.
@@ -27,6 +31,13 @@ record Identities(List<Identity> all, Subtrees subtrees) {
 
     /** The most entries of an access list, which grows when it names all identities of a client. */
     private static final int MAX_GRANTS = 1000;
+
+    private static final Comparator<Grant> GRANT_ORDER = Comparator.comparingInt(Grant::permissions)
+            .thenComparing(grant -> grant.to().scheme())
+            .thenComparing(grant -> grant.to().name());
+
+    static final LimitLog.Reached LIMIT = new LimitLog.Reached(
+            MAX, "identities of one connection, of " + MAX_BYTES + " characters each", "use more connections");
 
     /** Copies the list. */
     Identities {
@@ -87,8 +98,26 @@ record Identities(List<Identity> all, Subtrees subtrees) {
      * @return empty if the list is not valid
      */
     Optional<AccessList> resolve(List<Grant> asked) {
+        List<Grant> grants = expand(asked);
+        return grants.isEmpty() || grants.size() > MAX_GRANTS ? Optional.empty() : Optional.of(new AccessList(grants));
+    }
+
+    /** Returns the limit that an access list exceeds, or {@code null}. */
+    LimitLog.@Nullable Reached exceededBy(List<Grant> asked) {
+        return expand(asked).size() > MAX_GRANTS
+                ? LimitLog.Reached.ofSize(MAX_GRANTS, "entries of an access list")
+                : null;
+    }
+
+    /** Returns the grants up to the first one that exceeds the limit; none if one is not valid. */
+    private List<Grant> expand(List<Grant> asked) {
         List<Grant> grants = new ArrayList<>();
-        for (Grant grant : new LinkedHashSet<>(asked)) {
+        // A client can choose grants with equal hashes, which would make a hash set take quadratic time.
+        Set<Grant> seen = new TreeSet<>(GRANT_ORDER);
+        for (Grant grant : asked) {
+            if (!seen.add(grant)) {
+                continue;
+            }
             int before = grants.size();
             if (grant.to().scheme().equals("auth")) {
                 all.stream()
@@ -97,10 +126,19 @@ record Identities(List<Identity> all, Subtrees subtrees) {
             } else if (grant.to().isValid()) {
                 grants.add(grant);
             }
-            if (grants.size() == before || grants.size() > MAX_GRANTS) {
-                return Optional.empty();
+            if (grants.size() == before) {
+                return List.of();
+            } else if (grants.size() > MAX_GRANTS) {
+                break;
             }
         }
-        return grants.isEmpty() ? Optional.empty() : Optional.of(new AccessList(grants));
+        return grants;
+    }
+
+    /** Returns the estimated heap of the identities. */
+    long heapBytes() {
+        return all.stream()
+                .mapToLong(identity -> 128 + 2L * identity.name().length())
+                .sum();
     }
 }

@@ -31,8 +31,10 @@ final class MemberClients implements Serving.Observer {
     private final int id;
     private final InetSocketAddress address;
     private final ClientFaults faults;
-    private final Watches watches = new Watches();
-    private final RecordOutput scratch = new RecordOutput();
+    private final PortResources resources;
+    private final WriteWindow window;
+    private final Watches watches;
+    private final RecordOutput scratch;
     private final Set<Client> clients = new LinkedHashSet<>();
     private final Newcomers<Client> newcomers;
     private boolean sweeping;
@@ -48,12 +50,17 @@ final class MemberClients implements Serving.Observer {
     MemberClients(
             ServedEnsemble ensemble,
             PortSettings settings,
+            PortResources resources,
             int id,
             InetSocketAddress address,
             ClientFaults faults,
             Newcomers.Limits limits) {
         this.ensemble = ensemble;
         this.settings = settings;
+        this.resources = resources;
+        this.window = new WriteWindow(resources.scheduler());
+        this.watches = new Watches(new EventWork(ensemble::roundNanos));
+        this.scratch = new RecordOutput(resources.memory().maxReplyBytes());
         this.id = id;
         this.address = address;
         this.faults = faults;
@@ -66,6 +73,14 @@ final class MemberClients implements Serving.Observer {
 
     PortSettings settings() {
         return settings;
+    }
+
+    PortResources resources() {
+        return resources;
+    }
+
+    WriteWindow window() {
+        return window;
     }
 
     int id() {
@@ -94,6 +109,7 @@ final class MemberClients implements Serving.Observer {
         Optional<Member> serving = ensemble.serving(id);
         serving.filter(member -> member != observed).ifPresent(member -> {
             observed = member;
+            window.clear();
             member.serving().observe(this);
         });
         // Replies and events need them. They are kept from the first call on.
@@ -105,11 +121,13 @@ final class MemberClients implements Serving.Observer {
 
     void add(Client client) {
         if (!newcomers.admits(client.address())) {
-            client.end();
+            client.endAt(newcomers.limits().ofFailures());
             return;
         }
         clients.add(client);
-        newcomers.add(client, client.address(), ensemble.roundNanos()).ifPresent(Client::end);
+        newcomers
+                .add(client, client.address(), ensemble.roundNanos())
+                .ifPresent(leaving -> leaving.endAt(newcomers.limits().ofConnections()));
         sweepLater();
     }
 
@@ -127,7 +145,9 @@ final class MemberClients implements Serving.Observer {
 
     private void sweep() {
         sweeping = false;
-        newcomers.expire(ensemble.roundNanos()).forEach(Client::end);
+        newcomers
+                .expire(ensemble.roundNanos())
+                .forEach(late -> late.endAt(newcomers.limits().ofSilence()));
         sweepLater();
     }
 
@@ -172,6 +192,7 @@ final class MemberClients implements Serving.Observer {
     void endAll() {
         waiting.clear();
         newcomers.clear();
+        window.clear();
         List.copyOf(clients).forEach(Client::end);
     }
 

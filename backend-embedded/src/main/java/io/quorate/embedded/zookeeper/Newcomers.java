@@ -28,7 +28,22 @@ final class Newcomers<C> {
      * @param connections the number of newcomers; if there are more, one of the address with the most leaves
      * @param failures how many connections of one address may end without a request at once, and half as many each second
      */
-    record Limits(Duration silence, int connections, int failures) {}
+    record Limits(Duration silence, int connections, int failures) {
+
+        LimitLog.Reached ofSilence() {
+            return new LimitLog.Reached(
+                    silence.toSeconds(), "seconds until the first request", "check what connects from there");
+        }
+
+        LimitLog.Reached ofConnections() {
+            return new LimitLog.Reached(connections, "handshakes at a time", "an honest client connects again");
+        }
+
+        LimitLog.Reached ofFailures() {
+            return new LimitLog.Reached(
+                    failures, "failed handshakes of one address", "check the certificates of its clients");
+        }
+    }
 
     /** Only processes of the same machine connect. Thousands may come at once. */
     static final Limits LOOPBACK = new Limits(Duration.ofMinutes(1), Integer.MAX_VALUE, Integer.MAX_VALUE);

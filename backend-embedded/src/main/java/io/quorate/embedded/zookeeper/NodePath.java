@@ -2,6 +2,7 @@ package io.quorate.embedded.zookeeper;
 
 import io.quorate.embedded.tree.TreeOp;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /** The paths that clients may use. */
 final class NodePath {
@@ -29,6 +30,16 @@ final class NodePath {
             start = end + 1;
         }
         return depth <= TreeOp.MAX_DEPTH;
+    }
+
+    /** Returns the limit that a path exceeds, or {@code null}. */
+    static LimitLog.@Nullable Reached exceededBy(String path) {
+        if (path.getBytes(StandardCharsets.UTF_8).length > TreeOp.MAX_PATH_BYTES) {
+            return new LimitLog.Reached(TreeOp.MAX_PATH_BYTES, "bytes in one path", "use shorter names");
+        }
+        return path.chars().filter(c -> c == '/').count() > TreeOp.MAX_DEPTH
+                ? new LimitLog.Reached(TreeOp.MAX_DEPTH, "levels of one path", "use fewer levels")
+                : null;
     }
 
     private static boolean isSegment(String segment) {

@@ -44,6 +44,10 @@ public final class PortServer implements AutoCloseable {
     /** How many connections with TLS begin before the others are read again. Each handshake takes about a millisecond. */
     private static final int HANDSHAKES_PER_ROUND = 16;
 
+    private static final int CONNECTIONS_PER_ROUND = 256;
+
+    private static final Duration MEMORY_PAUSE = Duration.ofMillis(2);
+
     /** The address that every client understands in a connect string. */
     private static final byte[] LOOPBACK = {127, 0, 0, 1};
 
@@ -52,6 +56,7 @@ public final class PortServer implements AutoCloseable {
 
     private final ServedEnsemble ensemble;
     private final PortSettings settings;
+    private final PortResources resources;
     private final RandomGenerator random;
     private final @Nullable Supplier<SSLEngine> tls;
     private final Selector selector;
@@ -67,6 +72,7 @@ public final class PortServer implements AutoCloseable {
             throws IOException {
         this.ensemble = ensemble;
         this.settings = settings;
+        this.resources = PortResources.of(ensemble);
         this.random = random;
         this.tls = tls;
         this.selector = Selector.open();
@@ -135,12 +141,13 @@ public final class PortServer implements AutoCloseable {
             MemberClients clients = new MemberClients(
                     ensemble,
                     settings,
+                    resources,
                     id,
                     bound,
                     faults,
                     tls == null
                             ? Newcomers.LOOPBACK
-                            : Newcomers.withTls(Runtime.getRuntime().maxMemory() / 8));
+                            : Newcomers.withTls(resources.memory().limit()));
             SelectionKey unused = channel.register(selector, SelectionKey.OP_ACCEPT, clients);
             members.add(clients);
             addresses.add(bound);
@@ -185,7 +192,24 @@ public final class PortServer implements AutoCloseable {
         }
     }
 
+    /** Takes no more input until the loop has closed the worst consumers. */
+    private void awaitMemory() {
+        MemoryBudget memory = resources.memory();
+        while (memory.isExceeded() && !closed) {
+            ensemble.submit(memory::enforce);
+            ensemble.driving().helpBriefly();
+            if (memory.isExceeded()) {
+                LockSupport.parkNanos(this, MEMORY_PAUSE.toNanos());
+            }
+        }
+    }
+
     private void handle(SelectionKey key) {
+        serve(key);
+        awaitMemory();
+    }
+
+    private void serve(SelectionKey key) {
         try {
             if (key.attachment() instanceof MemberClients clients) {
                 accept(key, clients);
@@ -211,7 +235,7 @@ public final class PortServer implements AutoCloseable {
     private void accept(SelectionKey key, MemberClients clients) {
         try {
             ServerSocketChannel listener = (ServerSocketChannel) key.channel();
-            int most = tls == null ? Integer.MAX_VALUE : HANDSHAKES_PER_ROUND;
+            int most = tls == null ? CONNECTIONS_PER_ROUND : HANDSHAKES_PER_ROUND;
             for (int i = 0; i < most; i++) {
                 SocketChannel channel = listener.accept();
                 if (channel == null) {
@@ -241,7 +265,8 @@ public final class PortServer implements AutoCloseable {
             channel.configureBlocking(false);
             channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
             SelectionKey key = channel.register(selector, 0);
-            ClientSocket socket = new ClientSocket(ensemble, settings, channel, key, tls == null ? null : tls.get());
+            ClientSocket socket =
+                    new ClientSocket(ensemble, settings, resources, channel, key, tls == null ? null : tls.get());
             Client client = new Client(clients, socket, random);
             key.attach(new Connected(clients, socket, client));
             ensemble.submit(() -> clients.add(client));

@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Admits one log line of each kind per minute, so that clients cannot fill the log. Confined to the loop. */
+/** Admits one log line of each kind per minute, so that clients cannot fill the log. Not thread-safe. */
 final class RareLines {
 
     private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);

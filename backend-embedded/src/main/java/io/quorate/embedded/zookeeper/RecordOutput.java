@@ -13,9 +13,29 @@ final class RecordOutput {
 
     private static final int IDLE_BYTES = 512;
 
+    private final int maxBytes;
     private byte[] bytes = new byte[IDLE_BYTES];
     private int sent;
     private int size;
+
+    RecordOutput() {
+        this(Integer.MAX_VALUE);
+    }
+
+    /** Creates an output that throws a {@link LimitReachedException} instead of growing beyond a size. */
+    RecordOutput(int maxBytes) {
+        this.maxBytes = maxBytes;
+    }
+
+    /** Returns the heap that the waiting bytes take. */
+    int heapBytes() {
+        return pending() == 0 ? 0 : bytes.length;
+    }
+
+    /** Drops all waiting bytes. */
+    void clear() {
+        sent(pending());
+    }
 
     /** Returns how many bytes wait to be sent. */
     int pending() {
@@ -143,7 +163,13 @@ final class RecordOutput {
 
     private int reserve(int more) {
         if (bytes.length - size < more) {
-            bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, size + more));
+            if ((long) size + more > maxBytes) {
+                throw new LimitReachedException(new LimitLog.Reached(
+                        maxBytes, "bytes in one reply", "delete children, or give the process a larger heap (-Xmx)"));
+            }
+            // The spare bytes keep the metadata after a large value from growing the array again.
+            long wanted = Math.max(bytes.length + bytes.length / 2L, (long) size + more + IDLE_BYTES);
+            bytes = Arrays.copyOf(bytes, (int) Math.min(maxBytes, wanted));
         }
         int at = size;
         size += more;

@@ -1,5 +1,6 @@
 package io.quorate.embedded.zookeeper;
 
+import io.quorate.embedded.member.HeapBudget;
 import io.quorate.embedded.member.Member;
 import io.quorate.embedded.transport.Driving;
 import java.time.Duration;
@@ -24,8 +25,11 @@ public interface ServedEnsemble {
     /** Returns the time at which the present round of the loop began, in nanoseconds. Only the loop calls this. */
     long roundNanos();
 
-    /** Returns the present time on the clock of {@link #roundNanos}. */
+    /** Returns the present time on the clock of {@link #roundNanos}. Any thread may call this. */
     long nanos();
+
+    /** Returns the division of the heap of this process. */
+    HeapBudget heap();
 
     /** Runs a task on the loop. Any thread may call this. */
     void submit(Runnable task);

@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
@@ -33,14 +34,32 @@ final class WatchTable {
         }
     }
 
+    /** The estimated heap of a watch without its path. */
+    private static final int WATCH_BYTES = 320;
+
     private final Map<String, Map<Client, Integer>> watches = new HashMap<>();
     private final Map<Client, Set<String>> paths = new HashMap<>();
-    private boolean hadRecursive;
 
+    /** The recursive watches again, so that a change does not visit the other watches of the nodes above it. */
+    private final Map<String, Set<Client>> recursive = new HashMap<>();
+
+    /** Adds a watch. The client may lose its connection for it, and gets no more watches then. */
     void add(String path, Client client, Mode mode) {
+        if (client.hasEnded()) {
+            return;
+        }
         watches.computeIfAbsent(path, unused -> new HashMap<>(2)).merge(client, mode.bit, (a, b) -> a | b);
-        paths.computeIfAbsent(client, unused -> new HashSet<>()).add(path);
-        hadRecursive |= mode == Mode.RECURSIVE;
+        if (mode == Mode.RECURSIVE) {
+            recursive.computeIfAbsent(path, unused -> new HashSet<>(2)).add(client);
+        }
+        // A hash table would keep its size after the watches have left the budget.
+        if (paths.computeIfAbsent(client, unused -> new TreeSet<>()).add(path)) {
+            client.hold(heapBytes(path));
+        }
+    }
+
+    private static long heapBytes(String path) {
+        return WATCH_BYTES + 2L * path.length();
     }
 
     boolean contains(String path, Client client) {
@@ -76,11 +95,16 @@ final class WatchTable {
     /** Leaves a client, which has a watch on the path, some modes or none. */
     private void keep(String path, Client client, int modes) {
         Map<Client, Integer> here = watches.getOrDefault(path, Map.of());
+        Set<Client> below = (modes & Mode.RECURSIVE.bit) == 0 ? recursive.get(path) : null;
+        if (below != null && below.remove(client) && below.isEmpty()) {
+            recursive.remove(path);
+        }
         if (modes != 0) {
             here.put(client, modes);
             return;
         }
         here.remove(client);
+        client.release(heapBytes(path));
         if (here.isEmpty()) {
             watches.remove(path);
         }
@@ -129,18 +153,10 @@ final class WatchTable {
         for (Client client : concerned) {
             keep(path, client, modes(path, client) & ~Mode.ONCE.bit);
         }
-        int slash = hadRecursive && path.length() > 1 ? path.lastIndexOf('/') : -1;
+        int slash = !recursive.isEmpty() && path.length() > 1 ? path.lastIndexOf('/') : -1;
         for (; slash >= 0; slash = path.lastIndexOf('/', slash - 1)) {
-            addRecursive(slash == 0 ? "/" : path.substring(0, slash), concerned);
+            concerned.addAll(recursive.getOrDefault(slash == 0 ? "/" : path.substring(0, slash), Set.of()));
         }
         return concerned;
-    }
-
-    private void addRecursive(String above, Set<Client> concerned) {
-        watches.getOrDefault(above, Map.of()).forEach((client, modes) -> {
-            if ((modes & Mode.RECURSIVE.bit) != 0) {
-                concerned.add(client);
-            }
-        });
     }
 }

@@ -23,6 +23,11 @@ final class Watches {
 
     private final WatchTable data = new WatchTable();
     private final WatchTable children = new WatchTable();
+    private final EventWork work;
+
+    Watches(EventWork work) {
+        this.work = work;
+    }
 
     void watchData(String path, Client client) {
         watchOnce(data, path, client);
@@ -107,8 +112,9 @@ final class Watches {
     }
 
     /** Notifies those clients that may read the node. */
-    private static void send(Set<Client> clients, int type, String path, long zxid, AccessList access) {
+    private void send(Set<Client> clients, int type, String path, long zxid, AccessList access) {
         for (Client client : clients) {
+            work.count(client, path, access);
             send(client, type, path, zxid, access);
         }
     }

@@ -7,6 +7,7 @@
  *           FrameReader     cuts them into frames
  * loop      Newcomers       limit the connections that have sent no request yet
  *           Client          opens or resumes the session, and answers its requests in their order
+ *           Replies         keeps that order, and writes replies and events
  *           Identities      say what the client has proven to be, for the access lists
  *           ClientWrite     translates changes into a batch, which the member passes on to the leader
  *           ClientRead      answers from the member's own state, and sets watches
@@ -15,6 +16,12 @@
  * }</pre>
  *
  * <p>The selector's thread also helps the loop, so that most requests need no other thread.
+ *
+ * <h2>Limits</h2>
+ *
+ * <p>The heap and the loop belong to the application. {@code MemoryBudget} bounds the memory of all connections, {@code RequestScheduler} their
+ * time, {@code WriteWindow} their writes in flight, and {@code EventWork} the events of one round. {@code LimitLog} names the limit that a
+ * client has reached.
  *
  * <h2>What always holds</h2>
  *

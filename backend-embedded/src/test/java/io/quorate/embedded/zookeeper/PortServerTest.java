@@ -3,6 +3,7 @@ package io.quorate.embedded.zookeeper;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.embedded.member.HeapBudget;
 import io.quorate.embedded.member.Member;
 import io.quorate.embedded.transport.Driving;
 import java.io.IOException;
@@ -75,6 +76,11 @@ final class PortServerTest {
         }
 
         @Override
+        public HeapBudget heap() {
+            return new HeapBudget(256 << 20);
+        }
+
+        @Override
         public Driving driving() {
             return Driving.NONE;
         }
@@ -106,7 +112,8 @@ final class PortServerTest {
                 SocketChannel client = SocketChannel.open(listener.getLocalAddress());
                 SocketChannel accepted = listener.accept()) {
             SelectionKey key = accepted.configureBlocking(false).register(selector, SelectionKey.OP_READ);
-            ClientSocket socket = new ClientSocket(new NoMembers(), PortSettings.DEFAULT, accepted, key, null);
+            ClientSocket socket = new ClientSocket(
+                    new NoMembers(), PortSettings.DEFAULT, PortResources.of(new NoMembers()), accepted, key, null);
             client.write(StandardCharsets.US_ASCII.encode("ruok"));
             assertThat(read(selector, socket)).hasSize(1);
             client.shutdownOutput();
