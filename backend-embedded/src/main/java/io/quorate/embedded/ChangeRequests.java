@@ -1,13 +1,18 @@
 package io.quorate.embedded;
 
+import static io.quorate.spi.internal.Printable.printable;
+
 import io.quorate.embedded.member.Life;
 import io.quorate.embedded.member.Member;
 import io.quorate.embedded.session.EventLane;
 import io.quorate.embedded.zab.MemberChange;
+import io.quorate.embedded.zab.MemberList;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Asks the leader to change the members of the ensemble. It repeats each request until the committed list has the result, because a leader
@@ -15,9 +20,34 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChangeRequests {
 
+    /** Completes and checks a change once the member knows the present list. The loop calls it, so it must not block. */
+    interface Preparation {
+
+        /** Returns the change to ask for. The future fails with the reason against it. */
+        CompletableFuture<MemberChange> prepare(MemberList present);
+    }
+
+    /**
+     * A requested change.
+     *
+     * @param log gets the request and its result
+     * @param text says which process was asked, by whom and for what
+     */
+    record Request(Logger log, String text, Preparation preparation) {
+
+        /** Returns a request that needs no preparation. */
+        static Request of(Logger log, String text, MemberChange change) {
+            return new Request(log, text, present -> CompletableFuture.completedFuture(change));
+        }
+    }
+
     /** A request that is not complete. */
     private static final class Pending {
-        final MemberChange change;
+        final Request asked;
+
+        @Nullable
+        CompletableFuture<MemberChange> prepared;
+
         final CompletableFuture<Void> done = new CompletableFuture<>();
 
         /** Whether the committed list has the new member, which does not vote yet. */
@@ -29,8 +59,8 @@ final class ChangeRequests {
         /** Runs what depends on the request, because that may block. */
         final EventLane lane;
 
-        Pending(MemberChange change, EventLane lane) {
-            this.change = change;
+        Pending(Request asked, EventLane lane) {
+            this.asked = asked;
             this.lane = lane;
         }
     }
@@ -45,8 +75,9 @@ final class ChangeRequests {
      *
      * @param lane completes the future, and then ends
      */
-    CompletableFuture<Void> add(MemberChange change, EventLane lane) {
-        Pending request = new Pending(change, lane);
+    CompletableFuture<Void> add(Request asked, EventLane lane) {
+        asked.log().info("{}", asked.text());
+        Pending request = new Pending(asked, lane);
         all.add(request);
         RuntimeException over = end;
         if (over != null) {
@@ -61,26 +92,41 @@ final class ChangeRequests {
         if (member.life() == Life.HALTED) {
             fail(new IllegalStateException("member " + member.id() + " has halted: look at its status"));
         } else if (member.isServing()) {
-            all.forEach(request -> ask(member, request));
+            all.forEach(request -> prepareAndAsk(member, request));
         }
     }
 
-    private void ask(Member member, Pending request) {
-        if (request.change.isCompleteIn(member.members())) {
+    private void prepareAndAsk(Member member, Pending request) {
+        if (request.prepared == null) {
+            request.prepared = request.asked.preparation().prepare(member.members());
+        }
+        try {
+            if (request.prepared.isDone()) {
+                ask(member, request, request.prepared.join());
+            }
+        } catch (CompletionException e) {
+            fail(request, String.valueOf((e.getCause() == null ? e : e.getCause()).getMessage()));
+        }
+    }
+
+    private void ask(Member member, Pending request, MemberChange change) {
+        if (change.isCompleteIn(member.members())) {
+            request.asked.log().info("{}: done", request.asked.text());
             end(request, () -> request.done.complete(null));
-        } else if (request.change.isBegunIn(member.members())) {
+        } else if (change.isBegunIn(member.members())) {
             request.begun = true;
         } else if (request.begun) {
-            // To ask again would undo what somebody else has asked for since.
-            fail(request, "member " + request.change.member() + " was removed or moved before it could vote");
+            // To ask again would undo what another caller has asked for since.
+            fail(request, "member " + change.member() + " was removed or moved before it could vote");
         } else if (request.ticks-- <= 0) {
             request.ticks = Host.TICKS_PER_ELECTION;
-            member.requireServing().changeMembers(request.change, reason -> fail(request, reason));
+            member.requireServing().changeMembers(change, reason -> fail(request, reason));
         }
     }
 
     private void fail(Pending request, String reason) {
-        end(request, () -> request.done.completeExceptionally(new IllegalStateException(reason)));
+        request.asked.log().info("{}: refused: {}", request.asked.text(), reason);
+        end(request, () -> request.done.completeExceptionally(new IllegalStateException(printable(reason))));
     }
 
     private void end(Pending request, Runnable completion) {

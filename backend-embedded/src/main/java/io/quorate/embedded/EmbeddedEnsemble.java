@@ -367,8 +367,10 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     }
 
     private void change(MemberChange.Kind kind, int id, Duration timeout) throws InterruptedException {
-        CompletableFuture<Void> change =
-                status.changes.add(new MemberChange(kind, id, "", ""), host.newLane("changes of the members"));
+        MemberChange wanted = new MemberChange(kind, id, "", "");
+        String text = "the ensemble is asked to " + wanted.describe() + " by " + Requester.ofThisThread();
+        CompletableFuture<Void> change = status.changes.add(
+                ChangeRequests.Request.of(log, text, wanted), host.newLane("changes of the members"));
         EnsembleChanges.await(
                 change, timeout, () -> "the change of member " + id + " is not complete yet: " + status());
     }

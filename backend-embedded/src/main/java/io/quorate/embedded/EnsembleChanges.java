@@ -3,6 +3,7 @@ package io.quorate.embedded;
 import io.quorate.BackendUnavailableException;
 import io.quorate.embedded.session.EventLane;
 import io.quorate.embedded.transport.PeerAddress;
+import io.quorate.embedded.transport.TcpNetwork;
 import io.quorate.embedded.zab.MemberChange;
 import io.quorate.embedded.zab.MemberList;
 import io.quorate.embedded.zab.ZabConfig;
@@ -12,29 +13,94 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
 
 /**
  * Checks what callers want to change about the members of an ensemble, and waits for it. Safe for use by many threads.
  *
+ * @param log gets each request, with its requester and its result
  * @param lanes opens a lane for each change, or fails if the member is closed
  */
-record EnsembleChanges(MemberOptions config, PeerTrust trust, Membership membership, Supplier<EventLane> lanes) {
+record EnsembleChanges(
+        Logger log,
+        MemberOptions config,
+        PeerTrust trust,
+        Membership membership,
+        Supplier<TcpNetwork> network,
+        Supplier<EventLane> lanes) {
 
-    /** Adds a member, or changes the address of a present one. */
-    CompletableFuture<Void> add(MemberChange.Kind kind, int id, String address) {
-        if (address.isEmpty() && config.members().containsKey(id)) {
-            return begin(new MemberChange(kind, id, "", ""));
-        }
+    /** The words of a command: action, id, address, timeout, and perhaps an identity, which may contain spaces. */
+    private static final int WORDS = 5;
+
+    /**
+     * Adds a member, or changes the address of a present one.
+     *
+     * @param identity the name in its certificate, or empty if the requester does not know it
+     * @param requester describes the caller for the log
+     */
+    CompletableFuture<Void> add(MemberChange.Kind kind, int id, String address, String identity, String requester) {
+        boolean isKnown = config.members().containsKey(id)
+                || membership.known().members().members().containsKey(id);
+        MemberChange wanted =
+                new MemberChange(kind, id, address.isEmpty() && isKnown ? "" : checked(id, address), identity);
+        ChangeRequests.Request request =
+                new ChangeRequests.Request(log, text(wanted, requester), present -> prepare(wanted, present));
+        return membership.changes.add(request, lanes.get());
+    }
+
+    private String checked(int id, String address) {
         PeerAddress parsed = PeerAddress.parse(address);
         if (id < 1 || id > ZabConfig.MAX_MEMBERS || parsed.port() == 0) {
             throw new IllegalArgumentException("a new member needs an id from 1 to " + ZabConfig.MAX_MEMBERS
                     + " and a port, not id " + id + " and " + parsed);
         }
         trust.check(parsed);
-        return begin(new MemberChange(kind, id, parsed.toString(), trust.identityOf(id, parsed)));
+        return parsed.toString();
     }
 
-    CompletableFuture<Void> remove(int id) {
+    /** Keeps what the ensemble has recorded unless the caller replaces it, and checks a new address or identity. */
+    private CompletableFuture<MemberChange> prepare(MemberChange wanted, MemberList present) {
+        int id = wanted.member();
+        MemberList.Entry recorded =
+                present.members().getOrDefault(id, new MemberList.Entry(MemberList.Part.JOINING, "", ""));
+        if (wanted.address().isEmpty()) {
+            return CompletableFuture.completedFuture(
+                    new MemberChange(wanted.kind(), id, recorded.address(), recorded.identity()));
+        }
+        PeerAddress address = PeerAddress.parse(wanted.address());
+        CompletableFuture<MemberChange> result = new CompletableFuture<>();
+        try {
+            checkUnused(id, address, present);
+            String identity = wanted.identity().isEmpty() ? trust.identityOf(id, address, recorded) : wanted.identity();
+            MemberChange change = new MemberChange(wanted.kind(), id, wanted.address(), identity);
+            if (change.isBegunIn(present)) {
+                return CompletableFuture.completedFuture(change);
+            }
+            network.get()
+                    .checkAddress(
+                            id,
+                            address,
+                            identity,
+                            objection -> objection.ifPresentOrElse(
+                                    why -> result.completeExceptionally(new IllegalStateException(why)),
+                                    () -> result.complete(change)));
+        } catch (IllegalStateException | IllegalArgumentException e) {
+            result.completeExceptionally(e);
+        }
+        return result;
+    }
+
+    private void checkUnused(int id, PeerAddress address, MemberList present) {
+        present.members().forEach((other, entry) -> {
+            String used = entry.address().isEmpty() ? config.members().get(other) : entry.address();
+            if (other != id && used != null && PeerAddress.parse(used).equals(address)) {
+                throw new IllegalStateException(
+                        address + " is the address of member " + other + ": correct it, or remove that member first");
+            }
+        });
+    }
+
+    CompletableFuture<Void> remove(int id, String requester) {
         if (id == config.id()) {
             throw new IllegalArgumentException("member " + id + " cannot remove itself: call this on another member");
         }
@@ -42,11 +108,12 @@ record EnsembleChanges(MemberOptions config, PeerTrust trust, Membership members
         if (!members.members().containsKey(id)) {
             throw new IllegalArgumentException("there is no member " + id + "; the members are " + members);
         }
-        return begin(new MemberChange(MemberChange.Kind.REMOVE, id, "", ""));
+        MemberChange change = new MemberChange(MemberChange.Kind.REMOVE, id, "", "");
+        return membership.changes.add(ChangeRequests.Request.of(log, text(change, requester), change), lanes.get());
     }
 
-    private CompletableFuture<Void> begin(MemberChange change) {
-        return membership.changes.add(change, lanes.get());
+    private String text(MemberChange change, String requester) {
+        return "member " + config.id() + " is asked to " + change.describe() + " by " + requester;
     }
 
     /**
@@ -74,15 +141,21 @@ record EnsembleChanges(MemberOptions config, PeerTrust trust, Membership members
     }
 
     /** Carries out the command of a {@link RemoteMember}, and returns the reason of a failure or an empty text. */
-    String perform(String command) {
-        String[] words = command.split(" ", -1);
+    String perform(String command, int member, String caller) {
+        if (!membership.known().members().members().containsKey(member)) {
+            log.warn("member {} refused {}: that is not a member", config.id(), caller);
+            return "member " + member
+                    + " is not on the ensemble's list of members: use the configuration of one that is";
+        }
+        String[] words = command.split(" ", WORDS);
         try {
+            String identity = words.length == WORDS ? words[WORDS - 1] : "";
             int id = Integer.parseInt(words[1]);
             Duration timeout = Duration.ofMillis(Long.parseLong(words[3]));
             CompletableFuture<Void> change = switch (words[0]) {
-                case "add" -> add(MemberChange.Kind.ADD, id, words[2]);
-                case "observe" -> add(MemberChange.Kind.OBSERVE, id, words[2]);
-                case "remove" -> remove(id);
+                case "add" -> add(MemberChange.Kind.ADD, id, words[2], identity, caller);
+                case "observe" -> add(MemberChange.Kind.OBSERVE, id, words[2], identity, caller);
+                case "remove" -> remove(id, caller);
                 default -> throw new IllegalArgumentException("this release does not know the command " + words[0]);
             };
             await(change, timeout, "the change of member " + id + " is not complete yet");

@@ -65,6 +65,7 @@ public final class EnsembleMember implements AutoCloseable {
     private final MemberOptions config;
     private final SecureRandom random;
     private final long life;
+    private final AddressBook addresses;
     private final Membership membership;
     private final EnsembleDirectory directory;
     private final Host host;
@@ -86,12 +87,10 @@ public final class EnsembleMember implements AutoCloseable {
         this.random = new SecureRandom();
         // Greater than that of any earlier life, unless the clock was set back, and different from it even then.
         this.life = (environment.wallMillis(id).getAsLong() << LIFE_SHIFT) | random.nextInt(1 << LIFE_SHIFT);
-        this.membership = new Membership(config, this::network);
-        this.directory = new EnsembleDirectory(
-                new DirectoryDisks(config.directory()),
-                config.members().size(),
-                () -> cluster,
-                () -> membership.beginsAsNew);
+        this.addresses = new AddressBook(config.addresses());
+        this.membership = new Membership(config, addresses, this::network);
+        this.directory = EnsembleDirectory.ofOneMember(
+                new DirectoryDisks(config.directory()), config.members().size(), cluster, () -> membership.beginsAsNew);
         this.host = new Host(
                 "member-" + id,
                 config.common(),
@@ -103,13 +102,19 @@ public final class EnsembleMember implements AutoCloseable {
                 random,
                 membership);
         this.trust = new PeerTrust(config, random, environment.wallMillis(id));
-        this.changes = new EnsembleChanges(config, trust, membership, () -> host.newLane("changes of member " + id));
+        this.changes = new EnsembleChanges(
+                environment.loggers().getLogger(EnsembleMember.class.getName()),
+                config,
+                trust,
+                membership,
+                this::network,
+                () -> host.newLane("changes of member " + id));
         this.network = networks.apply(new TcpSettings(
                 cluster,
                 id,
                 life,
                 config.listenAddress(),
-                new AddressBook(config.addresses()),
+                addresses,
                 trust.security,
                 config.electionTimeout().multipliedBy(SILENT_ELECTIONS),
                 () -> membership.standing,
@@ -184,6 +189,7 @@ public final class EnsembleMember implements AutoCloseable {
         trust.open();
         checkNotClosed();
         boolean unused = openDirectory();
+        addresses.beginWith(directory.initialIds());
         checkNotClosed();
         try {
             port = network.bind();
@@ -203,21 +209,23 @@ public final class EnsembleMember implements AutoCloseable {
                 config.cluster(),
                 new PeerAddress(config.listenAddress().host(), port),
                 config.directory());
-        // An observer has no vote.
-        int size = config.common().members();
-        if (size % 2 == 0) {
+        // Other lists may contain observers, which have no vote.
+        int size = config.members().size();
+        if (size % 2 == 0 && config.namesInitialMembers()) {
             log.warn("{}", EnsembleOptions.whatIsEven(size));
         }
         host.setRemovalDelays(config.zooKeeperOptions().removalDelays());
         config.zooKeeperPort().ifPresent(wanted -> openZooKeeperPort("port " + wanted));
         config.zooKeeperTlsAddress().ifPresent(this::openZooKeeperPort);
         host.startLoop();
-        if (unused && config.bootstrap() && config.members().size() > 1) {
-            membership.waitsForOthers();
-            askOthers();
+        if (unused && config.bootstrap()) {
+            boolean mayBegin =
+                    config.namesInitialMembers() && directory.initialIds().size() == size;
+            membership.waitsForOthers(mayBegin);
+            askOthers(mayBegin);
             return;
         }
-        if (unused && !config.bootstrap()) {
+        if (unused) {
             log.info(
                     "member {} finds its directory empty, and may not begin a cluster: it waits for a leader that"
                             + " has the data",
@@ -262,9 +270,9 @@ public final class EnsembleMember implements AutoCloseable {
         }
     }
 
-    private void askOthers() {
+    private void askOthers(boolean mayBegin) {
         try {
-            network.probeAll(standing -> {
+            network.probeAll(mayBegin, standing -> {
                 membership.beginAs(standing);
                 host.startMembers(life);
             });
@@ -407,19 +415,19 @@ public final class EnsembleMember implements AutoCloseable {
      * everything from the leader.
      *
      * <p>If the ensemble has a member with this id, the others reach it at the new address from now on. To replace a machine, stop the old
-     * process, call this, and start the new one.
+     * process, call this, and start the new one. While the member runs, the change is refused unless it answers at the new address.
      *
      * <p>The members change one at a time. The future fails with an {@link IllegalStateException} that says what to do if another change is
      * not complete, or if this one would stop the ensemble. While there is no quorum, it waits.
      *
      * @param id the smallest free one
-     * @param address {@code host:port} or {@code [IPv6]:port}; empty if the configurations of all members have it. With mutual TLS, the certificate of the new member must have this host as an
+     * @param address {@code host:port} or {@code [IPv6]:port}; empty if the ensemble or the configurations of all members have it. With mutual TLS, the certificate of the new member must have this host as an
      *     alternative name, unless the configuration of this member has its identity
      * @throws IllegalArgumentException if the id or the address cannot be used
      * @throws IllegalStateException if this member is closed
      */
     public CompletableFuture<Void> addMemberAsync(int id, String address) {
-        return changes.add(MemberChange.Kind.ADD, id, address);
+        return changes.add(MemberChange.Kind.ADD, id, address, "", Requester.ofThisThread());
     }
 
     /**
@@ -434,7 +442,7 @@ public final class EnsembleMember implements AutoCloseable {
      * @throws IllegalStateException if this member is closed
      */
     public CompletableFuture<Void> addObserverAsync(int id, String address) {
-        return changes.add(MemberChange.Kind.OBSERVE, id, address);
+        return changes.add(MemberChange.Kind.OBSERVE, id, address, "", Requester.ofThisThread());
     }
 
     /**
@@ -480,7 +488,7 @@ public final class EnsembleMember implements AutoCloseable {
      * @throws IllegalStateException if this member is closed
      */
     public CompletableFuture<Void> removeMemberAsync(int id) {
-        return changes.remove(id);
+        return changes.remove(id, Requester.ofThisThread());
     }
 
     /**

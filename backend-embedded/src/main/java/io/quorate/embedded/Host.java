@@ -208,8 +208,9 @@ final class Host implements ServedEnsemble {
             return;
         }
         int id = slot.id();
+        List<Integer> initial = isWhole || directory == null ? options.ids() : directory.initialIds();
         MemberSettings settings = new MemberSettings(
-                ZabConfig.of(id, life, options.ids(), isWhole ? ZabConfig.OLDEST_FORMAT : ZabConfig.NEWEST_FORMAT),
+                ZabConfig.of(id, life, initial, isWhole ? ZabConfig.OLDEST_FORMAT : ZabConfig.NEWEST_FORMAT),
                 TreeLimits.DEFAULT,
                 options.snapshotRecords(),
                 options.snapshotBytes(),

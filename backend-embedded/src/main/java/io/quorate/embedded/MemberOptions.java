@@ -3,10 +3,12 @@ package io.quorate.embedded;
 import static io.quorate.embedded.EnsembleOptions.check;
 
 import io.quorate.embedded.transport.PeerAddress;
+import io.quorate.embedded.zab.ZabConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -54,18 +56,19 @@ public final class MemberOptions {
         this.zooKeeperPort = from.zooKeeperPort;
         this.zooKeeperTlsAddress = from.zooKeeperTlsAddress;
         this.zooKeeperOptions = Objects.requireNonNull(from.zooKeeperOptions, "zooKeeperOptions");
-        // The id of an observer may be greater than the number of members.
-        boolean apart = id > members.size() && members.containsKey(id);
-        int dense = apart ? members.size() - 1 : members.size();
-        this.common = from.common.members(dense).directory(directory).build();
+        this.common = from.common
+                .members(Math.min(members.size(), ZabConfig.MAX_VOTERS))
+                .directory(directory)
+                .build();
         Objects.requireNonNull(security, "security");
         check(
                 CLUSTER.matcher(cluster).matches(),
                 "cluster must be 1 to 64 letters, digits, dots, dashes or underscores, not \"" + cluster + "\"");
-        checkMembers(dense);
+        checkMembers();
         check(
-                !bootstrap || !apart,
-                "member " + id + " cannot begin a new cluster: the ids must be 1, 2, … without a hole");
+                !bootstrap || id <= ZabConfig.MAX_VOTERS,
+                "member " + id + " cannot begin a new cluster: remove bootstrap, or choose an id up to "
+                        + ZabConfig.MAX_VOTERS);
         bind.ifPresent(PeerAddress::parse);
         zooKeeperPort.ifPresent(port ->
                 check(port >= 0 && port <= MAX_PORT, "zooKeeperPort must be 0 to " + MAX_PORT + ", not " + port));
@@ -191,17 +194,18 @@ public final class MemberOptions {
         return common;
     }
 
-    /** Checks the addresses of the members, of which so many must have the ids 1, 2, … */
-    private void checkMembers(int dense) {
-        for (int member = 1; member <= dense; member++) {
-            String address = members.get(member);
-            if (address == null) {
-                throw new IllegalArgumentException(
-                        "the ids of members must be 1, 2, … without a hole, not " + ids(members.keySet()));
-            }
-            PeerAddress parsed = PeerAddress.parse(address);
-            check(parsed.port() > 0 || member == id, "member " + member + " needs a port, not 0");
-        }
+    /** Returns whether the members can begin a cluster. Other ids arise only when members are added or removed. */
+    boolean namesInitialMembers() {
+        return members.size() <= ZabConfig.MAX_VOTERS && Collections.max(members.keySet()) == members.size();
+    }
+
+    private void checkMembers() {
+        addresses().forEach((member, address) -> {
+            check(
+                    member >= 1 && member <= ZabConfig.MAX_MEMBERS,
+                    "the id of a member is 1 to " + ZabConfig.MAX_MEMBERS + ", not " + member);
+            check(address.port() > 0 || member == id, "member " + member + " needs a port, not 0");
+        });
         long distinct = addresses().values().stream().distinct().count();
         check(distinct == members.size(), "no two members may have the same address: " + new TreeMap<>(members));
         check(members.containsKey(id), "id must be one of " + ids(members.keySet()) + ", not " + id);
@@ -290,7 +294,7 @@ public final class MemberOptions {
         }
 
         /**
-         * Sets the address of each member by its id, {@code host:port} or {@code [IPv6]:port}. The ids are 1, 2, … up to 7; that of an observer may be any up to 63. Each
+         * Sets the address of each member by its id, {@code host:port} or {@code [IPv6]:port}. The ids are 1 to 63. A new cluster needs the ids 1, 2, … up to 7 without a gap. Each
          * attempt to connect looks up a DNS name again.
          */
         public Builder members(Map<Integer, String> value) {
@@ -313,6 +317,8 @@ public final class MemberOptions {
         /**
          * Sets whether this member may begin a new cluster together with all others if the directories of all of them are empty.
          * Otherwise an empty directory means that the member has lost its data and copies everything from the others.
+         * Turn this off after the first start: once the ensemble has voters that {@link #members} does not name, the member
+         * could begin a second cluster, and raises an alert.
          */
         public Builder bootstrap(boolean value) {
             this.bootstrap = value;

@@ -2,11 +2,14 @@ package io.quorate.embedded;
 
 import io.quorate.embedded.member.Life;
 import io.quorate.embedded.member.Member;
+import io.quorate.embedded.transport.AddressBook;
 import io.quorate.embedded.transport.Standing;
 import io.quorate.embedded.transport.TcpNetwork;
 import io.quorate.embedded.zab.MemberList;
+import io.quorate.embedded.zab.ZabConfig;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.internal.EscapingLogger;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,13 +50,14 @@ final class Membership extends Host.Supervisor {
             Map<Integer, Long> behind) {}
 
     private final MemberOptions config;
+    private final AddressBook addresses;
     private final Supplier<TcpNetwork> network;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition servingChanged = lock.newCondition();
     private boolean serving;
     private boolean over;
     private int ticksInVain;
-    private boolean warnedOfBootstrap;
+    private List<String> mistakes = List.of();
     private long refusedAsTwin;
 
     /** Whether an empty directory is the beginning of this member, and not the loss of its data. The others may know better than the configuration. */
@@ -69,8 +73,9 @@ final class Membership extends Host.Supervisor {
      *
      * @param network connects the member to the others; not called by this constructor
      */
-    Membership(MemberOptions config, Supplier<TcpNetwork> network) {
+    Membership(MemberOptions config, AddressBook addresses, Supplier<TcpNetwork> network) {
         this.config = config;
+        this.addresses = addresses;
         this.network = network;
         this.beginsAsNew = config.bootstrap();
         this.known = alone(MemberStatus.stopped(config.id()));
@@ -88,6 +93,9 @@ final class Membership extends Host.Supervisor {
         for (Optional<String> alert :
                 List.of(network.get().alert(), network.get().expiringCertificates())) {
             present = alert.map(present::withAlert).orElse(present);
+        }
+        for (String alert : network.get().memberAlerts()) {
+            present = present.withAlert(alert);
         }
         return present;
     }
@@ -147,11 +155,19 @@ final class Membership extends Host.Supervisor {
     // ---- beginning
 
     /** Publishes that the member asks all others for their data before it begins. Called before the member starts. */
-    void waitsForOthers() {
-        standing = Standing.NEW;
-        known = alone(MemberStatus.withoutState(config.id(), MemberStatus.Condition.RECOVERING)
-                .withAlert("waits for all other members, to begin a new cluster with them: start those that do not run,"
-                        + " and set bootstrap=true for all"));
+    void waitsForOthers(boolean mayBegin) {
+        MemberStatus status = MemberStatus.withoutState(config.id(), MemberStatus.Condition.RECOVERING);
+        if (!mayBegin) {
+            String why = "member " + config.id() + " cannot begin a new cluster with the members "
+                    + new TreeSet<>(config.members().keySet()) + ", and waits for one that has data. A new cluster"
+                    + " needs empty directories, and the ids 1, 2, … up to " + ZabConfig.MAX_VOTERS + " without a gap";
+            log.warn("{}", why);
+            status = status.withAlert(why);
+        } else if (config.members().size() > 1) {
+            status = status.withAlert("waits for all other members, to begin a new cluster with them: start those that"
+                    + " do not run, and set bootstrap=true for all");
+        }
+        known = alone(status);
         started.complete(null);
     }
 
@@ -170,6 +186,7 @@ final class Membership extends Host.Supervisor {
             log.info("member {} begins a new cluster with all others", config.id());
         }
         beginsAsNew = others == Standing.NEW;
+        standing = beginsAsNew ? Standing.NEW : Standing.UNKNOWN;
     }
 
     // ---- observing the member
@@ -233,17 +250,37 @@ final class Membership extends Host.Supervisor {
         }
     }
 
+    private static boolean hasData(Member member) {
+        return member.mayVote() || member.logEnd() > 0;
+    }
+
+    /** Returns the members. Without a leader, the member has not applied its log, which may have a later list than its state. */
+    private MemberList membersOf(Member member) {
+        MemberList applied = member.state().roster().members();
+        MemberList list = member.isServing() ? applied : addresses.latest();
+        if (!list.members().isEmpty()) {
+            return list;
+        }
+        return hasData(member)
+                ? member.members()
+                : MemberList.of(config.members().keySet());
+    }
+
     private String whatIsMissing(Member member) {
-        boolean hasData = member.mayVote() || member.logEnd() > 0;
-        Set<Integer> others = new TreeSet<>(member.members().members().keySet());
+        boolean hasData = hasData(member);
+        Set<Integer> others = new TreeSet<>(membersOf(member).members().keySet());
         others.remove(config.id());
         String what = "member " + config.id()
                 + (hasData ? " finds no leader" : " has no data, and there is no leader to get any from")
                 + "; of the others, " + others + ", it is connected to " + new TreeSet<>(member.connected())
                 + network.get().failures().map(why -> "; it " + why).orElse("");
         if (hasData) {
-            return what + ". " + (member.members().voters().size() / 2 + 1) + " members must run and reach each other";
-        } else if (network.get().alert().isPresent()) {
+            return what + ". " + (membersOf(member).voters().size() / 2 + 1) + " members must run and reach each other";
+        } else if (member.members().members().size() != config.members().size()) {
+            return what + ". Its directory was created with another number of members, and has no data: stop this"
+                    + " member, delete its directory, and start it again";
+        } else if (network.get().alert().isPresent()
+                || !network.get().memberAlerts().isEmpty()) {
             // To begin anew would not help, and might cost what the others have.
             return what;
         }
@@ -261,25 +298,39 @@ final class Membership extends Host.Supervisor {
         }
         running.forEach(member -> {
             waitForLeader(member);
-            warnOfBootstrap(member);
+            checkConfiguration(member);
             publish(member);
             // After the status, so that a caller whose change is complete sees it there.
             changes.update(member);
         });
     }
 
-    /** A member that is alone according to its configuration has nobody to ask whether it may begin a cluster. */
-    private void warnOfBootstrap(Member member) {
-        boolean mayBeginAnother = config.bootstrap()
-                && config.members().size() == 1
-                && member.members().members().size() > 1;
-        if (mayBeginAnother && !warnedOfBootstrap) {
-            log.warn(
-                    "member {} is not alone any more: take bootstrap out of its configuration, and add the others. If"
-                            + " it lost its directory, it would begin a second cluster",
-                    config.id());
+    /** Compares the configuration with the members of the ensemble, and logs each new mistake. */
+    private void checkConfiguration(Member member) {
+        List<String> found = hasData(member) && member.life() == Life.RUNNING
+                ? mistakesFor(membersOf(member).voters())
+                : List.of();
+        found.stream().filter(what -> !mistakes.contains(what)).forEach(what -> log.warn("{}", what));
+        mistakes = found;
+    }
+
+    private List<String> mistakesFor(Set<Integer> voters) {
+        Set<Integer> unnamed = new TreeSet<>(voters);
+        unnamed.removeAll(config.members().keySet());
+        List<String> found = new ArrayList<>();
+        if (config.bootstrap() && config.namesInitialMembers() && !unnamed.isEmpty()) {
+            found.add("member " + config.id() + " has bootstrap=true, but its configuration does not name the voters "
+                    + unnamed + ". If the members "
+                    + new TreeSet<>(config.members().keySet())
+                    + " lost their directories while those are out of reach, they would begin a second cluster: remove"
+                    + " bootstrap from the configuration, and restart the member");
         }
-        warnedOfBootstrap = mayBeginAnother;
+        unnamed.removeIf(addresses::knows);
+        if (!unnamed.isEmpty()) {
+            found.add("member " + config.id() + " has no address of the voters " + unnamed
+                    + ": add them to its configuration, and restart it");
+        }
+        return found;
     }
 
     private void publish(Member member) {
@@ -287,11 +338,14 @@ final class Membership extends Host.Supervisor {
         if (ticksInVain >= TICKS_OF_PATIENCE && member.leader() == 0) {
             present = present.withAlert(whatIsMissing(member));
         }
+        for (String mistake : mistakes) {
+            present = present.withAlert(mistake);
+        }
         Known now = new Known(
                 present,
                 member.leader(),
                 member.connected(),
-                member.members(),
+                membersOf(member),
                 member.logEnd(),
                 member.peer().commitIndex(),
                 member.peer().behind());

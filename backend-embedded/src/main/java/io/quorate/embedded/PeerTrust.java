@@ -6,6 +6,7 @@ import io.quorate.embedded.transport.PeerAddress;
 import io.quorate.embedded.transport.PeerSecurity;
 import io.quorate.embedded.transport.TlsFiles;
 import io.quorate.embedded.transport.TlsSecurity;
+import io.quorate.embedded.zab.MemberList;
 import io.quorate.spi.internal.EscapingLogger;
 import java.io.IOException;
 import java.net.UnknownHostException;
@@ -89,13 +90,18 @@ final class PeerTrust {
     }
 
     /**
-     * Returns the name in the certificate of a member: that of this configuration, or else the host of its address. The others may have
-     * configurations without this member. Empty without certificates.
+     * Returns the name in the certificate of a member: that of this configuration, or one that an operator has given earlier, or else
+     * the host of its address. The others may have configurations without this member. Empty without certificates.
      */
-    String identityOf(int member, PeerAddress address) {
-        return config.security() instanceof MemberSecurity.MutualTls tls
-                ? tls.principals().getOrDefault(member, address.host())
-                : "";
+    String identityOf(int member, PeerAddress address, MemberList.Entry recorded) {
+        if (!(config.security() instanceof MemberSecurity.MutualTls tls)) {
+            return "";
+        }
+        boolean followsHost = recorded.identity().isEmpty()
+                || recorded.address().isEmpty()
+                || recorded.identity()
+                        .equals(PeerAddress.parse(recorded.address()).host());
+        return tls.principals().getOrDefault(member, followsHost ? address.host() : recorded.identity());
     }
 
     private static boolean isLoopback(PeerAddress address) {

@@ -20,7 +20,7 @@ import java.util.TreeSet;
  * Changes the members of a running ensemble from another process, such as a script.
  *
  * <p>It connects like a member, with the configuration of one. It asks that member first, and then the others. Each call opens a connection and
- * closes it. Safe for use by many threads.
+ * closes it. If the configuration has the identity of the member that is added, the ensemble records that. Safe for use by many threads.
  */
 public final class RemoteMember {
 
@@ -42,7 +42,7 @@ public final class RemoteMember {
      * @throws BackendUnavailableException if no member can be asked
      */
     public void addMember(int id, String address, Duration timeout) {
-        ask("add " + id + " " + address, 0, timeout);
+        ask(command("add", id, address, timeout), 0, timeout);
     }
 
     /**
@@ -52,7 +52,7 @@ public final class RemoteMember {
      * @throws BackendUnavailableException if no member can be asked
      */
     public void addObserver(int id, String address, Duration timeout) {
-        ask("observe " + id + " " + address, 0, timeout);
+        ask(command("observe", id, address, timeout), 0, timeout);
     }
 
     /**
@@ -62,7 +62,15 @@ public final class RemoteMember {
      * @throws BackendUnavailableException if no other member can be asked
      */
     public void removeMember(int id, Duration timeout) {
-        ask("remove " + id + " ", id, timeout);
+        ask(command("remove", id, "", timeout), id, timeout);
+    }
+
+    /** Adds the identity if this configuration has it: the member that is asked may have read an older file. */
+    private String command(String action, int id, String address, Duration timeout) {
+        String identity = config.security() instanceof MemberSecurity.MutualTls tls && !address.isEmpty()
+                ? tls.principals().getOrDefault(id, "")
+                : "";
+        return action + " " + id + " " + address + " " + timeout.toMillis() + " " + identity;
     }
 
     private void ask(String command, int except, Duration timeout) {
@@ -73,7 +81,7 @@ public final class RemoteMember {
         List<String> failures = new ArrayList<>();
         for (int member : members) {
             try {
-                String refusal = TcpNetwork.ask(settings, member, command + " " + timeout.toMillis(), timeout);
+                String refusal = TcpNetwork.ask(settings, member, command, timeout);
                 if (refusal.isEmpty()) {
                     return;
                 }
@@ -89,12 +97,15 @@ public final class RemoteMember {
         SecureRandom random = new SecureRandom();
         PeerTrust trust = new PeerTrust(config, random, Environment.PLAIN.wallMillis(config.id()));
         trust.open();
+        AddressBook addresses = new AddressBook(config.addresses());
+        // The configuration may already name the member that is to be added.
+        addresses.beginWith(List.of());
         return new TcpSettings(
                 EnsembleMember.clusterId(config.cluster()),
                 config.id(),
                 1 + (random.nextLong() >>> 2),
                 new PeerAddress("localhost", 0),
-                new AddressBook(config.addresses()),
+                addresses,
                 trust.security,
                 config.electionTimeout(),
                 () -> Standing.UNKNOWN,
@@ -102,6 +113,6 @@ public final class RemoteMember {
                 Environment.PLAIN.monotonicNanos(config.id()),
                 Driving.NONE,
                 Environment.PLAIN.heapBytes(config.id()),
-                command -> "this is no member");
+                (command, member, caller) -> "this is no member");
     }
 }

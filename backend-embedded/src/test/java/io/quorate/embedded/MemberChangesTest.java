@@ -8,6 +8,7 @@ import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.embedded.transport.PeerAddress;
+import io.quorate.embedded.zab.MemberList;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.Read;
@@ -219,8 +220,19 @@ class MemberChangesTest {
                         new MemberSecurity.MutualTls(file, file, file, Map.of(1, "CN=first", 2, "CN=second")))
                 .build();
         PeerTrust trust = new PeerTrust(config, new SecureRandom(), () -> 0);
-        assertThat(trust.identityOf(2, PeerAddress.parse("b:2"))).isEqualTo("CN=second");
-        assertThat(trust.identityOf(3, PeerAddress.parse("c:1"))).isEqualTo("c");
+        assertThat(trust.identityOf(2, PeerAddress.parse("b:2"), recorded("", "")))
+                .isEqualTo("CN=second");
+        assertThat(trust.identityOf(3, PeerAddress.parse("c:1"), recorded("", "")))
+                .isEqualTo("c");
+        assertThat(trust.identityOf(3, PeerAddress.parse("d:1"), recorded("c:1", "c")))
+                .isEqualTo("d");
+        // A host name must not replace a subject, which is stricter.
+        assertThat(trust.identityOf(3, PeerAddress.parse("d:1"), recorded("c:1", "CN=third")))
+                .isEqualTo("CN=third");
+    }
+
+    private static MemberList.Entry recorded(String address, String identity) {
+        return new MemberList.Entry(MemberList.Part.VOTER, address, identity);
     }
 
     @Test

@@ -161,7 +161,7 @@ class MemberOptionsTest {
         assertRefused(
                 COMPLETE.replace("member = 2", "member = 4"),
                 "member must be one of [1, 2, 3], which have an address here, not 4");
-        assertRefused(COMPLETE.replace("member.3", "member.4"), "without a hole");
+        assertRefused(COMPLETE.replace("member.3", "member.64"), "the id of a member is 1 to 63, not 64");
         assertRefused(COMPLETE.replace("member.3", "member.x"), "member.x must end with the id");
         assertRefused(COMPLETE.replace("one.example:7101", "one.example"), "has no port");
         assertRefused(COMPLETE.replace("one.example:7101", "one.example:70000"), "70000");

@@ -11,6 +11,7 @@ import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.embedded.session.Environment;
 import io.quorate.embedded.transport.PeerAddress;
+import io.quorate.embedded.transport.PeerCertificate;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
@@ -29,6 +30,7 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -252,6 +254,66 @@ class TlsMembersTest {
                 assertThat(third.awaitServing(Duration.ZERO)).isFalse();
                 put(trio.member(1), "/without-it");
             }
+        }
+    }
+
+    /** Returns the options of member 1 or 2, whose configuration names members by their host names. */
+    private static MemberOptions byHostName(MemberTrio trio, int id, Path certificate, String key) {
+        Map<Integer, String> principals =
+                id == 1 ? Map.of(1, "member-1.example") : Map.of(1, "member-1.example", 2, "member-3.example");
+        return trio.config(id).toBuilder()
+                .members(id == 1 ? Map.of(1, trio.address(1)) : trio.config(id).members())
+                .security(new MemberSecurity.MutualTls(
+                        certificate,
+                        certificates.resolve(key + ".key"),
+                        certificates.resolve("trusted.pem"),
+                        principals))
+                .bootstrap(id == 1)
+                .build();
+    }
+
+    @Test
+    void otherCertificateWithAMembersHostNameIsRefused() throws Exception {
+        try (MemberTrio trio = new MemberTrio(directory, 2)) {
+            EnsembleMember first = trio.start(byHostName(trio, 1, certificates.resolve("member-1.pem"), "member-1"));
+            MemberOptions added = byHostName(trio, 2, certificates.resolve("member-3.pem"), "member-3");
+            trio.awaitServing();
+            // Only the file of the command has the identity of the new member.
+            MemberSecurity.MutualTls both = (MemberSecurity.MutualTls) added.security();
+            RemoteMember operator = RemoteMember.of(added.toBuilder()
+                    .id(1)
+                    .security(new MemberSecurity.MutualTls(
+                            certificates.resolve("member-1.pem"),
+                            certificates.resolve("member-1.key"),
+                            both.trusted(),
+                            both.principals()))
+                    .build());
+            operator.addObserver(2, trio.address(2), MemberTrio.LIMIT);
+            assertThat(trio.start(added).awaitServing(MemberTrio.LIMIT)).isTrue();
+
+            // This one is trusted, and has the same names.
+            MemberOptions client = byHostName(trio, 2, certificates.resolve("newer-3.pem"), "newer-3");
+            assertThatThrownBy(() -> RemoteMember.of(client).addObserver(9, "localhost:1", MemberTrio.LIMIT))
+                    .hasMessageContaining("that member uses another certificate");
+            trio.stop(2);
+            assertThatThrownBy(() -> RemoteMember.of(client).addObserver(9, "localhost:1", MemberTrio.LIMIT))
+                    .hasMessageContaining("that member does not confirm it");
+            EnsembleMember impostor = trio.start(client.toBuilder()
+                    .bind("127.0.0.1:0")
+                    .directory(directory.resolve("client"))
+                    .build());
+            awaitAlert(impostor, "cannot connect to member 1", "shows this certificate at its address");
+            assertThat(first.describe().members()).hasSize(2);
+        }
+    }
+
+    @Test
+    void certificateForClientsOnlyFitsNoMember() throws Exception {
+        try (InputStream input = Files.newInputStream(signed("member-2", "authority", "-ext", "eku=clientAuth"))) {
+            X509Certificate client =
+                    (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(input);
+            assertThat(PeerCertificate.of(client).names()).contains("member-2.example");
+            assertThat(PeerCertificate.of(client).fits("member-2.example")).isFalse();
         }
     }
 

@@ -113,12 +113,10 @@ class DurableRecovery {
 
     /** Adds the members with which the ensemble began, unless the roster names others. The configuration may have the present ones. */
     Roster complete(Roster roster) {
-        if (!roster.members().members().isEmpty() || ensemble.initialMembers() == ensemble.members) {
+        if (!roster.members().members().isEmpty() || ensemble.initialMembers() == ensemble.countedMembers()) {
             return roster;
         }
-        List<Integer> initial =
-                IntStream.rangeClosed(1, ensemble.initialMembers()).boxed().toList();
-        return new Roster(MemberList.of(initial), roster.disks(), roster.format());
+        return new Roster(MemberList.of(ensemble.initialIds()), roster.disks(), roster.format());
     }
 
     /** Notes outside the log whether records change the members or the format. Call this before they are durable. */

@@ -3,6 +3,7 @@ package io.quorate.embedded.member;
 import io.quorate.embedded.log.DirectoryContent;
 import io.quorate.embedded.log.Disk;
 import io.quorate.embedded.log.EnsembleMismatchException;
+import io.quorate.embedded.zab.ZabConfig;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,6 +15,7 @@ import java.util.UUID;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,10 +41,14 @@ public final class EnsembleDirectory implements Closeable {
     /** The prefix of an empty file. It exists once the log has made the member whose id follows the only voter, until another one votes. */
     private static final String ALONE = "votes-alone-";
 
+    /** The version of a UUID that is derived from a name. An ensemble in one process has a random id instead. */
+    private static final int NAMED_CLUSTER = 3;
+
     private static final int MAX_BYTES = 256;
 
     final EnsembleDisks disks;
-    final int members;
+    private final int members;
+    private final boolean isOfOneMember;
     private final Supplier<UUID> newClusterId;
     private final BooleanSupplier emptyIsNew;
     private final ReentrantLock lock = new ReentrantLock();
@@ -64,10 +70,33 @@ public final class EnsembleDirectory implements Closeable {
      */
     public EnsembleDirectory(
             EnsembleDisks disks, int members, Supplier<UUID> newClusterId, BooleanSupplier emptyIsNew) {
+        this(disks, members, false, newClusterId, emptyIsNew);
+    }
+
+    private EnsembleDirectory(
+            EnsembleDisks disks,
+            int members,
+            boolean isOfOneMember,
+            Supplier<UUID> newClusterId,
+            BooleanSupplier emptyIsNew) {
+        this.isOfOneMember = isOfOneMember;
         this.disks = disks;
         this.members = members;
         this.newClusterId = newClusterId;
         this.emptyIsNew = emptyIsNew;
+    }
+
+    /**
+     * Returns the directory of a member in a process of its own; it is not opened. Once the member has used it, the directory says how
+     * many members the ensemble began with, whatever the configuration names.
+     *
+     * @param members how many members the configuration names
+     * @param clusterId derived from the name of the cluster
+     * @param emptyIsNew as in the constructor
+     */
+    public static EnsembleDirectory ofOneMember(
+            EnsembleDisks disks, int members, UUID clusterId, BooleanSupplier emptyIsNew) {
+        return new EnsembleDirectory(disks, members, true, () -> clusterId, emptyIsNew);
     }
 
     static String memberName(int id) {
@@ -105,11 +134,20 @@ public final class EnsembleDirectory implements Closeable {
             // The process that made the last change may have died before it forced the directory.
             disk.forceDirectory();
             Optional<Described> found = check(disk);
-            return new Claimed(disk, claim, found.isPresent() ? found.get() : create(disk));
+            boolean keep = found.isPresent() && !isOutdated(disk, found.get());
+            return new Claimed(disk, claim, keep ? found.get() : create(disk));
         } catch (IOException | RuntimeException e) {
             claim.close();
             throw e;
         }
+    }
+
+    /** Returns whether a member has only waited here, and its operator has corrected the list of members since. */
+    private boolean isOutdated(Disk disk, Described found) throws IOException {
+        return isOfOneMember
+                && found.members() != members
+                && found.clusterId().equals(newClusterId.get())
+                && disk.list().stream().noneMatch(name -> name.startsWith(MEMBER) || name.startsWith(STARTED));
     }
 
     private Described create(Disk disk) throws IOException {
@@ -152,7 +190,15 @@ public final class EnsembleDirectory implements Closeable {
         try {
             UUID id = UUID.fromString(parts[1]);
             int created = Integer.parseInt(parts[2]);
-            if (created != members && !disk.list().contains(CHANGED)) {
+            if (!isOfOneMember && id.version() == NAMED_CLUSTER) {
+                throw new EnsembleMismatchException(disk.location()
+                        + " belongs to a member of an ensemble in several processes, and opening it here would begin a"
+                        + " second cluster; start that member with EnsembleMember, or choose another directory");
+            }
+            if (created < 1 || created > ZabConfig.MAX_MEMBERS) {
+                throw unreadable(disk);
+            }
+            if (!isOfOneMember && created != members && !disk.list().contains(CHANGED)) {
                 throw new EnsembleMismatchException(disk.location() + " holds an ensemble of " + created
                         + (created == 1 ? " member, but " : " members, but ") + members + " were asked for; ask for "
                         + created + ", or choose another directory");
@@ -175,6 +221,16 @@ public final class EnsembleDirectory implements Closeable {
     /** Returns the number of members with which the ensemble began; the directory must be open. */
     int initialMembers() {
         return claimed().ensemble().members();
+    }
+
+    /** Returns the ids of the members with which the ensemble began; the directory must be open. */
+    public List<Integer> initialIds() {
+        return IntStream.rangeClosed(1, initialMembers()).boxed().toList();
+    }
+
+    /** Returns how many members the protocol counts until the log names others; the directory must be open. */
+    int countedMembers() {
+        return isOfOneMember ? initialMembers() : members;
     }
 
     private boolean has(String name) throws IOException {
@@ -205,7 +261,7 @@ public final class EnsembleDirectory implements Closeable {
 
     /** Returns whether no other member votes, so that none has a copy that could replace this one's; the directory must be open. */
     boolean isOnlyVoter(int id) throws IOException {
-        return has(ALONE + id) || (members == 1 && !has(CHANGED));
+        return has(ALONE + id) || (initialMembers() == 1 && !has(CHANGED));
     }
 
     /** Notes durably whether the log of a member says that no other one votes. */

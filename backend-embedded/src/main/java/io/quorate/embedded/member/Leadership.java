@@ -12,6 +12,7 @@ import io.quorate.embedded.tree.TxnCodec;
 import io.quorate.embedded.tree.Validator;
 import io.quorate.embedded.tree.Verdict;
 import io.quorate.embedded.zab.Event;
+import io.quorate.embedded.zab.MemberChange;
 import io.quorate.embedded.zab.ZabConfig;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -236,7 +237,18 @@ final class Leadership {
         if (changes.isEmpty()) {
             return false;
         }
-        member.step(new Event.ChangeMembers(0, changes.element().message().change()));
+        MemberChange change = changes.element().message().change();
+        int asker = serving.memberAt(changes.element().connection());
+        // A removed member can still connect, so that it learns of its removal. It does not follow, though.
+        if (asker == member.id() || member.peer().behind().containsKey(asker)) {
+            if (!change.isBegunIn(member.members())) {
+                member.settings
+                        .loggers()
+                        .getLogger(Member.class.getName())
+                        .info("member {} leads, and member {} asks it to {}", member.id(), asker, change.describe());
+            }
+            member.step(new Event.ChangeMembers(0, change));
+        }
         changes.remove();
         return true;
     }

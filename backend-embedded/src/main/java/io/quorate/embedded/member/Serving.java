@@ -290,6 +290,11 @@ public final class Serving {
         outbox.add(new PeerMessage.ChangeMembers(id, change));
     }
 
+    /** Returns the member whose requests arrive on a connection, 0 if it has ended. */
+    int memberAt(long connection) {
+        return connection == SELF ? member.id() : links.memberAt(connection);
+    }
+
     /** Passes on why this leader refuses the change that it was asked for just now. */
     void changeRefused(String reason) {
         if (leadership != null) {

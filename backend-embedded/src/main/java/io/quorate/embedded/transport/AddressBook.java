@@ -1,28 +1,64 @@
 package io.quorate.embedded.transport;
 
 import io.quorate.embedded.zab.MemberList;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Where the members are reached. It begins with the addresses of the configuration, and learns others from the log.
  *
  * <p>It keeps the addresses of removed members, because a member that was away may still need one of them to learn the present list.
- * The leader refuses them. Thread-safe.
+ * The leader refuses them. It also keeps the configured addresses: if the log has a wrong one, an operator needs a quorum to
+ * correct it. Thread-safe.
  */
 public final class AddressBook {
 
+    private final Map<Integer, PeerAddress> configured;
     private volatile Map<Integer, PeerAddress> all;
-    private volatile boolean changed;
+    private volatile List<Integer> initial;
+    private volatile MemberList latest = MemberList.UNCHANGED;
 
     /** Creates a book with the addresses of the configuration. */
     public AddressBook(Map<Integer, PeerAddress> configured) {
-        this.all = Map.copyOf(configured);
+        this.configured = Map.copyOf(configured);
+        this.all = this.configured;
+        this.initial = List.copyOf(new TreeSet<>(configured.keySet()));
+    }
+
+    /**
+     * Sets the members that count until the log names others. By default these are the configured ones.
+     *
+     * @param ids in increasing order; empty for a process that counts no quorums, and so agrees with any list
+     */
+    public void beginWith(List<Integer> ids) {
+        initial = List.copyOf(ids);
     }
 
     /** Returns the addresses of all members that may connect. */
     Map<Integer, PeerAddress> all() {
         return all;
+    }
+
+    /** Returns whether the configuration or the log has an address of the member. */
+    public boolean knows(int member) {
+        return all.containsKey(member);
+    }
+
+    /** Returns the address of a member, and after it the configured one if that differs. */
+    List<PeerAddress> candidates(int member) {
+        return Stream.of(all.get(member), configured.get(member))
+                .filter(Objects::nonNull)
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the last list that this member has learned, committed or not. */
+    public MemberList latest() {
+        return latest;
     }
 
     /** Adds the members of a list, and replaces the addresses that it names. Only the member's thread may call this. */
@@ -34,19 +70,19 @@ public final class AddressBook {
             }
         });
         all = Map.copyOf(known);
-        changed = true;
+        latest = list;
     }
 
-    /** Returns a hash of the configured members, or 0 if the log has changed them. */
+    /** Returns a hash of the initial members, or 0 if the log has changed them. */
     long listHash() {
         long hash = 17;
-        for (int member : all.keySet().stream().sorted().toList()) {
+        for (int member : initial) {
             hash = hash * 31 + member;
         }
-        return changed ? 0 : hash;
+        return initial.isEmpty() || !latest.members().isEmpty() ? 0 : hash;
     }
 
-    /** Returns whether another member may have the same members. Two that only know their configurations must agree. */
+    /** Returns whether another member may have the same members. Two that only know the initial ones must agree. */
     boolean agreesWith(long otherHash) {
         long own = listHash();
         return own == otherHash || own == 0 || otherHash == 0;

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -29,6 +30,19 @@ final class Dialer {
     private static final Logger log = EscapingLogger.of(Dialer.class);
 
     private static final long FIRST_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /** The longest pause while a member's port is closed. A member that returns without data listens only for a short time. */
+    private static final long CLOSED_PORT_BACKOFF_NANOS = ClusterStart.LISTEN_NANOS * 2 / 5;
+
+    /** The result of an attempt to connect. */
+    private enum Outcome {
+        CONNECTED,
+        PORT_CLOSED,
+        FAILED
+    }
+
+    /** The answer to a probe, and the certificate of its sender if members use certificates. */
+    record Answer(Standing standing, @Nullable PeerCertificate certificate) {}
 
     /** One connection attempt and one probe for each member, also while those of the last run end. */
     private static final int HANDSHAKES_PER_MEMBER = 4;
@@ -48,22 +62,31 @@ final class Dialer {
         this.pending = new PendingHandshakes(HANDSHAKES_PER_MEMBER * ZabConfig.MAX_MEMBERS);
     }
 
-    /** Keeps a member connected until the transport is shut down. */
+    /**
+     * Keeps a member connected until the transport is shut down. If its address fails for some time, and the configuration
+     * has another one, it also tries that.
+     */
     void keepConnected(TcpTransport owner, int member) throws InterruptedException {
         long silence = settings.silence().toNanos();
         long backoff = FIRST_BACKOFF_NANOS;
         long wait = 0;
+        Route route = new Route(settings, member);
         while (owner.awaitMissing(member, wait)) {
-            if (attempt(owner, member)) {
+            Outcome outcome = attempt(owner, member, route);
+            if (outcome == Outcome.CONNECTED) {
                 long since = settings.now();
                 if (!owner.awaitMissing(member, 0)) {
                     return;
                 }
+                route.connectionEnded();
                 // A connection that repeatedly ends at once is no better than a failed one.
                 if (settings.now() - since >= silence) {
                     backoff = FIRST_BACKOFF_NANOS;
                     reasons.forget(member);
                 }
+            } else if (outcome == Outcome.PORT_CLOSED && member <= ZabConfig.MAX_VOTERS) {
+                // Members with larger ids never begin a cluster.
+                backoff = Math.min(backoff, CLOSED_PORT_BACKOFF_NANOS);
             }
             // The pause doubles with each failure, and half of it is random.
             wait = backoff / 2 + settings.random().nextLong(backoff / 2 + 1);
@@ -71,21 +94,43 @@ final class Dialer {
         }
     }
 
-    /** Returns whether a connection was established. After any error, the caller tries again. */
-    private boolean attempt(TcpTransport owner, int member) {
+    /** Tries to connect once. After any error, the caller tries again. */
+    private Outcome attempt(TcpTransport owner, int member, Route route) {
+        PeerAddress address = route.next();
         try {
-            return dial(owner, member);
+            if (dial(owner, member, address)) {
+                route.connectedAt(address);
+                return Outcome.CONNECTED;
+            }
         } catch (IOException e) {
-            report(member, e);
+            if (route.isPreferred(address)) {
+                report(member, address, e);
+            }
+            if (e instanceof ConnectException) {
+                return Outcome.PORT_CLOSED;
+            } else if (e instanceof RefusedException refused && refused.isAboutTheList()) {
+                giveNotice(member, address);
+            }
         } catch (RuntimeException | Error e) {
             log.error("member {} could not connect to member {} and will try again", settings.member(), member, e);
         }
-        return false;
+        return Outcome.FAILED;
+    }
+
+    /** Notifies a member that the cluster exists, because it may have lost its data and be about to begin another one. */
+    private void giveNotice(int member, PeerAddress address) {
+        try {
+            if (settings.standing().get() == Standing.ESTABLISHED) {
+                Answer unused = visit(member, address, Handshake.Purpose.NOTICE, "");
+            }
+        } catch (IOException e) {
+            // An earlier release does not know notices.
+            log.debug("member {} could not notify member {}: {}", settings.member(), member, e.toString());
+        }
     }
 
     /** Reports a failure. It logs a configuration mistake once. */
-    private void report(int member, IOException e) {
-        PeerAddress address = settings.members().all().get(member);
+    private void report(int member, PeerAddress address, IOException e) {
         Refusal refusal = e instanceof RefusedException refused ? refused.refusal() : null;
         if (refusal == Refusal.DUPLICATE || refusal == Refusal.OUTDATED) {
             reasons.refusedAsTwin.incrementAndGet();
@@ -115,8 +160,8 @@ final class Dialer {
         return cause.map(why -> why + " (" + message + ")").orElse(message);
     }
 
-    private boolean dial(TcpTransport owner, int member) throws IOException {
-        Socket socket = connect(member);
+    private boolean dial(TcpTransport owner, int member, PeerAddress address) throws IOException {
+        Socket socket = connect(address);
         boolean used = false;
         pending.add(socket, settings.now());
         try {
@@ -147,21 +192,50 @@ final class Dialer {
             throws IOException {
         Handshake.Established established = handshake.dial(
                 secured.socket().getInputStream(), buffered(secured.socket()), member, purpose, secured.certified());
-        reasons.isCleared(member);
+        if (purpose != Handshake.Purpose.NOTICE) {
+            reasons.isCleared(member);
+        }
         return established;
     }
 
     /**
-     * Asks a member for its standing. Blocks for a few seconds at most.
+     * Asks a member for its standing, at each of its addresses until one answers. Blocks for a few seconds at most.
      *
      * @throws IOException if it cannot be reached, or one of the two refuses the other
      */
-    Standing probe(int member) throws IOException {
-        Socket socket = connect(member);
+    Answer probe(int member) throws IOException {
+        IOException first = null;
+        for (PeerAddress address : settings.members().candidates(member)) {
+            try {
+                return probe(member, address, "");
+            } catch (IOException e) {
+                first = first == null ? e : first;
+            }
+        }
+        throw first == null ? new IOException("member " + member + " has no address") : first;
+    }
+
+    /**
+     * Asks a member at one address.
+     *
+     * @param identity the name that its certificate must have; empty for the present one
+     */
+    Answer probe(int member, PeerAddress address, String identity) throws IOException {
+        return visit(member, address, Handshake.Purpose.PROBE, identity);
+    }
+
+    /** Opens a connection that ends with its handshake. */
+    private Answer visit(int member, PeerAddress address, Handshake.Purpose purpose, String identity)
+            throws IOException {
+        Socket socket = connect(address);
         pending.add(socket, settings.now());
         try {
-            return greet(settings.security().secure(socket, false), member, Handshake.Purpose.PROBE)
-                    .standing();
+            PeerSecurity.Secured secured = settings.security().secure(socket, false);
+            PeerCertificate shown = secured.certificate();
+            if (shown != null && !identity.isEmpty()) {
+                secured = new PeerSecurity.Secured(secured.socket(), any -> shown.fits(identity), shown);
+            }
+            return new Answer(greet(secured, member, purpose).standing(), shown);
         } catch (IOException e) {
             endHandshake(socket, member);
             throw e;
@@ -173,7 +247,7 @@ final class Dialer {
 
     /** Lets a member carry out a command, and returns its answer. Blocks until then. */
     String ask(int member, String command, Duration timeout) throws IOException {
-        try (Socket socket = connect(member)) {
+        try (Socket socket = connect(addressOf(member))) {
             // The caller may have no open port, whose thread would end the handshake.
             socket.setSoTimeout((int) TcpSettings.HANDSHAKE_LIMIT.toMillis());
             Handshake.Established established =
@@ -190,27 +264,31 @@ final class Dialer {
     /** Asks a member for its standing. Returns {@link Standing#UNKNOWN} after a failure. */
     Standing ask(int member) {
         try {
-            return probe(member);
+            return probe(member).standing();
         } catch (IOException e) {
-            report(member, e);
+            report(member, addressOf(member), e);
         } catch (RuntimeException | Error e) {
             log.error("member {} could not ask member {} and will try again", settings.member(), member, e);
         }
         return Standing.UNKNOWN;
     }
 
-    /** Connects to the first reachable address of a member. Looks up its name each time. */
-    private Socket connect(int member) throws IOException {
+    private PeerAddress addressOf(int member) {
         PeerAddress address = settings.members().all().get(member);
         if (address == null) {
             throw new IllegalArgumentException("there is no member " + member);
         }
+        return address;
+    }
+
+    /** Connects to the first reachable address of a host. Looks up its name each time. */
+    private Socket connect(PeerAddress address) throws IOException {
         List<InetAddress> candidates = address.resolve();
         candidates.forEach(onResolved);
         int limit = (int) Math.min(
                 TcpSettings.HANDSHAKE_LIMIT.toMillis(),
                 Math.max(50, settings.silence().toMillis()));
-        IOException failure = new IOException("member " + member + " has no address");
+        IOException failure = new IOException(address + " cannot be reached");
         for (InetAddress candidate : candidates) {
             Socket socket = new Socket();
             try {

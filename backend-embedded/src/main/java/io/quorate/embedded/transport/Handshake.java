@@ -58,7 +58,7 @@ final class Handshake {
     private static final byte[] ACCEPTOR = "quorate acceptor".getBytes(StandardCharsets.US_ASCII);
 
     // The positions in these lists are part of the protocol.
-    private static final List<Purpose> PURPOSES = List.of(Purpose.JOIN, Purpose.PROBE, Purpose.CHANGE);
+    private static final List<Purpose> PURPOSES = List.of(Purpose.JOIN, Purpose.PROBE, Purpose.CHANGE, Purpose.NOTICE);
     private static final List<Standing> STANDINGS = List.of(Standing.UNKNOWN, Standing.NEW, Standing.ESTABLISHED);
 
     enum Purpose {
@@ -66,7 +66,9 @@ final class Handshake {
         /** To ask for the other member's {@link Standing}. */
         PROBE,
         /** To let the other member change the ensemble. The dialer may use the identity of any member, also of this one. */
-        CHANGE
+        CHANGE,
+        /** To say that the cluster exists. A member with data says this to one that has refused it as unknown. */
+        NOTICE
     }
 
     /**
@@ -146,7 +148,7 @@ final class Handshake {
                 throw refused(Refusal.CERTIFICATE, peer);
             }
             reader.expect(peer);
-            answer = readWelcome(welcome, hello, peer, mine);
+            answer = readWelcome(welcome, hello, peer, mine, purpose);
         } catch (RefusedException e) {
             if (e.refusal() != Refusal.WRONG_TARGET) {
                 // The other end may have the wrong configuration, so tell its operator, too.
@@ -170,7 +172,8 @@ final class Handshake {
         return output.toByteArray();
     }
 
-    private Welcome readWelcome(byte[] welcome, byte[] hello, LinkIdentity peer, LinkIdentity mine) throws IOException {
+    private Welcome readWelcome(byte[] welcome, byte[] hello, LinkIdentity peer, LinkIdentity mine, Purpose purpose)
+            throws IOException {
         BinaryInput input = new BinaryInput(ByteBuffer.wrap(welcome));
         try {
             int target = input.count(Integer.MAX_VALUE);
@@ -184,7 +187,7 @@ final class Handshake {
                 throw new RefusedException(
                         Refusal.WRONG_TARGET, peer.sender(), "member " + peer.sender() + " answered member " + target);
             }
-            if (!self.members().agreesWith(listHash)) {
+            if (purpose != Purpose.NOTICE && !self.members().agreesWith(listHash)) {
                 throw new RefusedException(
                         Refusal.MEMBER_LIST,
                         peer.sender(),
@@ -276,7 +279,11 @@ final class Handshake {
     }
 
     private @Nullable Refusal refusal(LinkIdentity peer, Hello hello, IntPredicate certified) {
-        boolean isTwin = peer.sender() == self.id() && hello.purpose() != Purpose.CHANGE;
+        if (hello.purpose() == Purpose.NOTICE) {
+            // This member knows no identity of the sender, so the cluster key or a trusted certificate must suffice.
+            return peer.sender() < 1 || peer.sender() > ZabConfig.MAX_MEMBERS ? Refusal.UNKNOWN_MEMBER : null;
+        }
+        boolean isTwin = peer.sender() == self.id() && hello.purpose() == Purpose.JOIN;
         if (isTwin || !self.members().all().containsKey(peer.sender())) {
             return Refusal.UNKNOWN_MEMBER;
         } else if (hello.target() != self.id()) {

@@ -14,9 +14,19 @@ public interface PeerSecurity {
     /**
      * A socket that is ready for the handshake.
      *
-     * @param certified checks whether the certificate of the other end belongs to a member
+     * @param certified checks whether the certificate of the other end has the identity of a member
+     * @param certificate that certificate, or {@code null} if members use none
      */
-    record Secured(Socket socket, IntPredicate certified) {}
+    record Secured(
+            Socket socket, IntPredicate certified, @Nullable PeerCertificate certificate) {
+
+        /** Describes the other end, which says that it is a member, for the log. */
+        String describe(int member) {
+            return "member " + member + " at " + socket.getInetAddress().getHostAddress() + " (with "
+                    + (certificate == null ? "the cluster key" : "the certificate \"" + certificate.subject() + "\"")
+                    + ")";
+        }
+    }
 
     /** Reads the files, if there are any. Called once, before the first connection. */
     default void open() throws IOException {}
@@ -32,6 +42,14 @@ public interface PeerSecurity {
      * @throws IOException if the other end cannot be trusted
      */
     Secured secure(Socket socket, boolean accepted) throws IOException;
+
+    /**
+     * Returns whether a certificate with the identity of a member needs no further check. A host name is not enough, because
+     * other programs on that host may have it, too.
+     */
+    default boolean isConclusive(PeerCertificate shown, int member) {
+        return false;
+    }
 
     /** Learns the names in the certificates of members that the log has added. */
     default void learn(MemberList members) {}
@@ -66,7 +84,7 @@ public interface PeerSecurity {
 
             @Override
             public Secured secure(Socket socket, boolean accepted) {
-                return new Secured(socket, member -> true);
+                return new Secured(socket, member -> true, null);
             }
         };
     }

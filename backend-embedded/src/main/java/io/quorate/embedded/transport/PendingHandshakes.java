@@ -64,6 +64,11 @@ final class PendingHandshakes {
         return since.remove(socket) != null;
     }
 
+    /** Returns whether a handshake that began before a time is still in progress. */
+    boolean hasOlderThan(long time) {
+        return since.values().stream().anyMatch(began -> began - time < 0);
+    }
+
     void expire(long now) {
         since.forEach((socket, began) -> {
             if (now - began > LIMIT_NANOS) {

@@ -4,9 +4,12 @@ package io.quorate.embedded.transport;
 enum Refusal {
     UNKNOWN_MEMBER(1, "is not another member of this cluster; add it first"),
     WRONG_TARGET(2, "expected another member at this address: compare the members' addresses"),
-    MEMBER_LIST(3, "has another list of members: configure the same ids everywhere"),
+    MEMBER_LIST(3, "has another list of members: configure the same ids everywhere, or add the new member first"),
     PROOF(4, "has another cluster key: configure the same one everywhere"),
-    CERTIFICATE(5, "has a certificate that is not mapped to that member: check tls.member.ID"),
+    CERTIFICATE(
+            5,
+            "has a certificate that is not mapped to that member: check tls.member.ID, and that the member shows this"
+                    + " certificate at its address"),
     DUPLICATE(
             6,
             "runs twice: another process with its id is connected. Stop the wrong one; if the other process has died, wait a moment"),

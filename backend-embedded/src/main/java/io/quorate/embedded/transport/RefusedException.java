@@ -23,6 +23,11 @@ final class RefusedException extends IOException {
         return member;
     }
 
+    /** Returns whether the two ends disagree on who the members are. */
+    boolean isAboutTheList() {
+        return refusal == Refusal.UNKNOWN_MEMBER || refusal == Refusal.MEMBER_LIST;
+    }
+
     Refusal refusal() {
         return refusal;
     }

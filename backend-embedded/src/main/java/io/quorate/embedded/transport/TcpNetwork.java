@@ -16,13 +16,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -41,7 +41,6 @@ public final class TcpNetwork implements Network, Closeable {
     private static final int BACKLOG = 128;
     private static final int SWEEP_MILLIS = 100;
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-    private static final long PROBE_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final int SILENCES_PER_CERTIFICATE_CHECK = 3;
     private static final long CLOSE_MILLIS = 2_000;
     private static final long NAME_CHECK_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -53,7 +52,9 @@ public final class TcpNetwork implements Network, Closeable {
     /** Connections that have sent a valid greeting. So clients that send garbage cannot displace them. */
     private final PendingHandshakes greeted;
 
-    private final Dialer dialer;
+    final Dialer dialer;
+    final Notices notices;
+    private final AddressChecks addresses;
     final Reasons reasons = new Reasons();
     private final ConnectionRate rate;
     private final AtomicLong refused = new AtomicLong();
@@ -61,7 +62,11 @@ public final class TcpNetwork implements Network, Closeable {
     private volatile Optional<String> certificates = Optional.empty();
     private long nextCertificateCheck;
     private long nextNameCheck;
+    private long nextAddressCheck;
     private long lastSweep;
+    /** Set while this member decides whether to begin a new cluster. */
+    private volatile @Nullable ClusterStart start;
+
     private volatile @Nullable TcpTransport transport;
     /** The transports of earlier runs that are still sending their last messages. */
     private final Set<TcpTransport> leaving = ConcurrentHashMap.newKeySet();
@@ -77,7 +82,8 @@ public final class TcpNetwork implements Network, Closeable {
     /** Creates a port without opening it. The factory creates its threads, which the port names and makes daemons. */
     public TcpNetwork(TcpSettings settings, ThreadFactory factory) {
         this.settings = settings;
-        this.handshake = new Handshake(settings.self(), settings.security().key(), settings.random());
+        this.handshake =
+                new Handshake(settings.self(this::standing), settings.security().key(), settings.random());
         this.threads = new TransportThreads(settings.member(), factory);
         this.pending = new PendingHandshakes(TcpSettings.MAX_HANDSHAKES);
         this.rate = new ConnectionRate(
@@ -86,6 +92,9 @@ public final class TcpNetwork implements Network, Closeable {
         this.dialer = new Dialer(settings, handshake, reasons, rate::trust);
         this.nextCertificateCheck = settings.now();
         this.nextNameCheck = settings.now();
+        this.nextAddressCheck = settings.now();
+        this.notices = new Notices(settings);
+        this.addresses = new AddressChecks(settings, this);
         this.lastSweep = settings.now();
         this.lastWarning = new AtomicLong(settings.now() - TimeUnit.DAYS.toNanos(1));
     }
@@ -136,7 +145,29 @@ public final class TcpNetwork implements Network, Closeable {
         return closed ? Optional.empty() : reasons.obstacles(member -> !isConnected(member));
     }
 
-    private boolean isConnected(int member) {
+    /** Returns alerts about wrong addresses in the log, and about processes that have data but other members. */
+    public List<String> memberAlerts() {
+        ClusterStart deciding = start;
+        Optional<String> others = deciding == null ? notices.alert(member -> !isConnected(member)) : deciding.alert();
+        return closed
+                ? List.of()
+                : Stream.concat(others.stream(), addresses.alert().stream()).toList();
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    boolean hasHandshakeOlderThan(long time) {
+        return pending.hasOlderThan(time) || greeted.hasOlderThan(time);
+    }
+
+    private Standing standing() {
+        ClusterStart deciding = start;
+        return deciding == null ? settings.standing().get() : deciding.standing();
+    }
+
+    boolean isConnected(int member) {
         TcpTransport present = transport;
         return present != null && present.isConnected(member);
     }
@@ -205,6 +236,10 @@ public final class TcpNetwork implements Network, Closeable {
                 nextNameCheck = now + NAME_CHECK_NANOS;
                 lookUpNames();
             }
+            if (now - nextAddressCheck >= 0) {
+                nextAddressCheck = now + settings.silence().toNanos();
+                addresses.startChecks();
+            }
             if (settings.security().key() == null && now - nextCertificateCheck >= 0) {
                 nextCertificateCheck = now
                         + SILENCES_PER_CERTIFICATE_CHECK * settings.silence().toNanos();
@@ -259,7 +294,7 @@ public final class TcpNetwork implements Network, Closeable {
         for (int member : settings.members().all().keySet()) {
             if (certificates.isPresent() && isConnected(member)) {
                 try {
-                    Standing unused = dialer.probe(member);
+                    Dialer.Answer unused = dialer.probe(member);
                 } catch (IOException e) {
                     // This member stored an expired certificate when it refused it.
                     log.debug("member {} could not ask member {}", settings.member(), member, e);
@@ -317,11 +352,13 @@ public final class TcpNetwork implements Network, Closeable {
                     Dialer.buffered(secured.socket()),
                     secured.certified(),
                     () -> pending.move(socket, greeted),
-                    peer -> refusal(peer, socket));
-            if (established != null && established.purpose() == Handshake.Purpose.CHANGE) {
-                perform(established, socket);
-            } else {
-                used = established != null && use(established, socket, secured.socket());
+                    peer -> refusal(peer, socket, secured));
+            if (established != null) {
+                switch (established.purpose()) {
+                    case CHANGE -> perform(established, socket, secured);
+                    case NOTICE -> takeNotice(established.peer(), secured);
+                    default -> used = use(established, socket, secured.socket());
+                }
             }
         } catch (IOException e) {
             boolean ended = established == null && !pending.remove(socket) && !greeted.remove(socket);
@@ -337,11 +374,25 @@ public final class TcpNetwork implements Network, Closeable {
         }
     }
 
+    private void takeNotice(LinkIdentity peer, PeerSecurity.Secured secured) {
+        PeerCertificate shown = secured.certificate();
+        if (shown == null || shown.forMembers()) {
+            notices.add(peer.sender(), secured.describe(peer.sender()));
+        }
+    }
+
     /** Carries out the command of another process, and answers it. */
-    private void perform(Handshake.Established established, Socket socket) throws IOException {
-        byte[] command = Handshake.expect(established.reader(), Handshake.COMMAND);
+    private void perform(Handshake.Established established, Socket socket, PeerSecurity.Secured secured)
+            throws IOException {
+        String command = new String(Handshake.expect(established.reader(), Handshake.COMMAND), StandardCharsets.UTF_8);
+        int member = established.peer().sender();
+        String caller = "a command over the network as " + secured.describe(member);
+        Optional<String> objection = addresses.objectionToCaller(member, secured);
+        objection.ifPresent(why -> warn("member {} refused to change the members: {}", caller + ": " + why));
         if (greeted.remove(socket)) {
-            String failure = settings.commands().apply(new String(command, StandardCharsets.UTF_8));
+            String failure = objection
+                    .map(why -> why + ". Use the configuration of a member that runs")
+                    .orElseGet(() -> settings.commands().perform(command, member, caller));
             byte[] answer = failure.getBytes(StandardCharsets.UTF_8);
             int length = Math.min(answer.length, FrameFormat.HANDSHAKE_BYTES);
             established.writer().write(Handshake.RESULT, Arrays.copyOf(answer, length));
@@ -355,7 +406,8 @@ public final class TcpNetwork implements Network, Closeable {
      * @throws IOException if the member cannot be reached, or one of the two refuses the other, or there is no answer in time
      */
     public static String ask(TcpSettings settings, int member, String command, Duration timeout) throws IOException {
-        Handshake handshake = new Handshake(settings.self(), settings.security().key(), settings.random());
+        Handshake handshake = new Handshake(
+                settings.self(settings.standing()), settings.security().key(), settings.random());
         return new Dialer(settings, handshake, new Reasons(), address -> {}).ask(member, command, timeout);
     }
 
@@ -379,9 +431,15 @@ public final class TcpNetwork implements Network, Closeable {
         }
     }
 
-    private @Nullable Refusal refusal(LinkIdentity peer, Socket socket) {
+    private @Nullable Refusal refusal(LinkIdentity peer, Socket socket, PeerSecurity.Secured secured) {
         TcpTransport present = transport;
-        return present == null ? Refusal.NOT_READY : present.refusal(peer, socket.getInetAddress());
+        Refusal refusal = present == null ? Refusal.NOT_READY : present.refusal(peer, socket.getInetAddress());
+        if (refusal != null) {
+            return refusal;
+        }
+        Optional<String> objection = addresses.objectionToCaller(peer.sender(), secured);
+        objection.ifPresent(why -> warn("member {} refused a connection: {}", why));
+        return objection.isPresent() ? Refusal.CERTIFICATE : null;
     }
 
     /** Begins to use a connection, unless its handshake took too long. */
@@ -463,43 +521,36 @@ public final class TcpNetwork implements Network, Closeable {
     }
 
     /**
-     * Asks all other members whether a member with an empty directory may start as a new one. It may if all of them are
-     * new, and may not if one of them is established. Repeats this until the answer is certain.
+     * Asks all other members whether a member with an empty directory may start as a new one, see {@link ClusterStart}.
      *
+     * @param mayBegin whether the configured members can begin a cluster; otherwise this one waits for an established one
      * @param answer called once, on a thread of this port, which it must not block for long
      * @throws IllegalStateException if the system has no thread left
      */
-    public void probeAll(Consumer<Standing> answer) {
+    public void probeAll(boolean mayBegin, Consumer<Standing> answer) {
+        ClusterStart deciding = new ClusterStart(settings, this, mayBegin);
+        start = deciding;
         threads.start("probe", () -> {
-            Set<Integer> mentioned = new TreeSet<>();
-            while (!closed) {
-                Standing standing = askRound(mentioned);
-                if (standing != Standing.UNKNOWN) {
-                    answer.accept(standing);
-                    return;
-                }
-                LockSupport.parkNanos(PROBE_PAUSE_NANOS);
-            }
+            deciding.decide(answer);
+            start = null;
         });
     }
 
-    private Standing askRound(Set<Integer> mentioned) {
-        boolean allNew = true;
-        for (int member : new TreeSet<>(settings.members().all().keySet())) {
-            Standing standing = member == settings.member() ? Standing.NEW : dialer.ask(member);
-            if (standing == Standing.ESTABLISHED) {
-                return standing;
+    /**
+     * Checks an address before the ensemble records it.
+     *
+     * @param identity the name that the member's certificate must have; empty for the present one
+     * @param answer gets the reason against the address, if there is one, on a thread of this port
+     * @throws IllegalStateException if the system has no thread left
+     */
+    public void checkAddress(int member, PeerAddress address, String identity, Consumer<Optional<String>> answer) {
+        threads.start("check", () -> {
+            try {
+                answer.accept(addresses.objectionToAddress(member, address, identity));
+            } catch (RuntimeException | Error e) {
+                answer.accept(Optional.of("the address " + address + " could not be checked: " + e));
             }
-            if (standing == Standing.UNKNOWN && mentioned.add(member)) {
-                log.info(
-                        "member {} waits for member {} at {}: a new cluster begins when all members are ready",
-                        settings.member(),
-                        member,
-                        settings.members().all().get(member));
-            }
-            allNew &= standing == Standing.NEW;
-        }
-        return allNew ? Standing.NEW : Standing.UNKNOWN;
+        });
     }
 
     // ---- closing

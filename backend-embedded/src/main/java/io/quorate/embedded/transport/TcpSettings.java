@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.UUID;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
 /**
@@ -17,7 +16,7 @@ import java.util.random.RandomGenerator;
  * @param monotonicNanos the clock for time limits
  * @param driving the member's work, which the reading threads help with
  * @param heapBytes the maximum heap of the process, which limits the queues
- * @param commands carries out a command from another process, and returns the reason of a failure or an empty text; may block
+ * @param commands carries out commands from other processes
  */
 public record TcpSettings(
         UUID cluster,
@@ -32,7 +31,20 @@ public record TcpSettings(
         LongSupplier monotonicNanos,
         Driving driving,
         long heapBytes,
-        UnaryOperator<String> commands) {
+        Commands commands) {
+
+    /** Carries out the commands of other processes. */
+    @FunctionalInterface
+    public interface Commands {
+
+        /**
+         * Carries out a command, and returns the reason of a failure or an empty text. May block.
+         *
+         * @param member the member whose credentials the caller has shown
+         * @param caller describes the caller for the log
+         */
+        String perform(String command, int member, String caller);
+    }
 
     static final Duration HANDSHAKE_LIMIT = Duration.ofSeconds(5);
 
@@ -79,7 +91,7 @@ public record TcpSettings(
         return monotonicNanos.getAsLong();
     }
 
-    Handshake.Self self() {
-        return new Handshake.Self(cluster, member, incarnation, members, standing);
+    Handshake.Self self(Supplier<Standing> answer) {
+        return new Handshake.Self(cluster, member, incarnation, members, answer);
     }
 }

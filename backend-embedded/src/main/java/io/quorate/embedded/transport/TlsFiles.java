@@ -23,6 +23,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.CertificateNotYetValidException;
+import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Instant;
@@ -142,13 +143,17 @@ public record TlsFiles(Path certificate, Path privateKey, Path trusted) {
                             + own.getNotAfter().toInstant() + "; use one that is valid now",
                     e);
         }
-        List<String> usages = own.getExtendedKeyUsage();
-        if (usages != null && !usages.contains(ANY_USAGE) && !usages.containsAll(List.of(SERVER, CLIENT))) {
+        if (!isForServersAndClients(own)) {
             throw invalid(
                     certificate + " is not for both servers and clients, but members are both: create it"
                             + " with extendedKeyUsage=serverAuth,clientAuth",
                     null);
         }
+    }
+
+    static boolean isForServersAndClients(X509Certificate certificate) throws CertificateParsingException {
+        List<String> usages = certificate.getExtendedKeyUsage();
+        return usages == null || usages.contains(ANY_USAGE) || usages.containsAll(List.of(SERVER, CLIENT));
     }
 
     /**

@@ -6,12 +6,10 @@ import io.quorate.embedded.zab.MemberList;
 import io.quorate.spi.internal.EscapingLogger;
 import java.io.IOException;
 import java.net.Socket;
+import java.security.PublicKey;
 import java.security.SecureRandom;
-import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
-import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,9 +21,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSocket;
-import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -40,7 +36,6 @@ public final class TlsSecurity implements PeerSecurity {
 
     private static final Logger log = EscapingLogger.of(TlsSecurity.class);
     private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
-    private static final int DNS_NAME = 2;
 
     private final TlsFiles files;
     private volatile Map<Integer, String> principals;
@@ -48,6 +43,7 @@ public final class TlsSecurity implements PeerSecurity {
     private final SecureRandom random;
     private final LongSupplier wallMillis;
     private final CertificateExpiry expiry;
+    private volatile @Nullable PublicKey ownKey;
     private @Nullable SSLContext context;
     private List<Object> stamp = List.of();
 
@@ -78,13 +74,15 @@ public final class TlsSecurity implements PeerSecurity {
     /** Reads the files, and refuses a certificate that other members would refuse. */
     private SSLContext load() throws IOException {
         TlsFiles.Loaded loaded = files.load(random, Instant.ofEpochMilli(wallMillis.getAsLong()), this::whyRefused);
-        Set<String> names = names(loaded.own().get(0));
+        PeerCertificate own = PeerCertificate.of(loaded.own().get(0));
+        Set<String> names = own.names();
         if (!names.contains(principals.get(self))) {
             throw new IOException(printable(files.certificate() + " belongs to " + new TreeSet<>(names)
                     + ", and not to member " + self + ", which is " + principals.get(self)
                     + "; configure the file of this member, or correct its certificate"));
         }
         expiry.loaded(self, loaded.own(), loaded.authorities());
+        ownKey = own.key();
         return loaded.context();
     }
 
@@ -99,9 +97,9 @@ public final class TlsSecurity implements PeerSecurity {
     /** Stores the certificates of another member, and returns the members to which they belong. */
     private List<Integer> show(List<X509Certificate> chain) {
         try {
-            Set<String> names = names(chain.get(0));
+            PeerCertificate shown = PeerCertificate.of(chain.get(0));
             return principals.keySet().stream()
-                    .filter(member -> member != self && names.contains(principals.get(member)))
+                    .filter(member -> member != self && shown.fits(identity(member)))
                     .filter(member -> expiry.show(member, chain))
                     .toList();
         } catch (IOException e) {
@@ -163,9 +161,18 @@ public final class TlsSecurity implements PeerSecurity {
         List<X509Certificate> chain = Stream.of(secured.getSession().getPeerCertificates())
                 .map(X509Certificate.class::cast)
                 .toList();
-        Set<String> names = names(chain.get(0));
+        PeerCertificate shown = PeerCertificate.of(chain.get(0));
         List<Integer> unused = show(chain);
-        return new Secured(secured, member -> names.contains(principals.get(member)));
+        return new Secured(secured, member -> shown.fits(identity(member)), shown);
+    }
+
+    private String identity(int member) {
+        return principals.getOrDefault(member, "");
+    }
+
+    @Override
+    public boolean isConclusive(PeerCertificate shown, int member) {
+        return shown.subject().equals(identity(member)) || shown.key().equals(ownKey);
     }
 
     @Override
@@ -175,23 +182,5 @@ public final class TlsSecurity implements PeerSecurity {
         engine.setEnabledProtocols(PROTOCOLS);
         engine.setNeedClientAuth(true);
         return engine;
-    }
-
-    private static Set<String> names(X509Certificate certificate) throws IOException {
-        Set<String> names = new HashSet<>();
-        names.add(certificate.getSubjectX500Principal().getName(X500Principal.RFC2253));
-        try {
-            Collection<List<?>> alternatives = certificate.getSubjectAlternativeNames();
-            if (alternatives != null) {
-                for (List<?> alternative : alternatives) {
-                    if (alternative.get(0).equals(DNS_NAME)) {
-                        names.add(String.valueOf(alternative.get(1)));
-                    }
-                }
-            }
-        } catch (CertificateParsingException e) {
-            throw new SSLPeerUnverifiedException("a certificate has names that cannot be read");
-        }
-        return names;
     }
 }

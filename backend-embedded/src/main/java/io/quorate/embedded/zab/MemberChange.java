@@ -28,6 +28,19 @@ public record MemberChange(Kind kind, int member, String address, String identit
                 new TreeMap<>(Map.of(member, new MemberList.Entry(MemberList.Part.VOTER, address, identity))));
     }
 
+    /** Returns the change as a verb with its object, for the log. */
+    public String describe() {
+        String action = switch (kind) {
+            case ADD -> "add member ";
+            case OBSERVE -> "add observer ";
+            case REMOVE -> "remove member ";
+        };
+        return action
+                + member
+                + (address.isEmpty() ? "" : " at " + address)
+                + (identity.isEmpty() ? "" : " with the identity " + identity);
+    }
+
     /** Returns whether a list has this change, although a new member may not vote yet. */
     public boolean isBegunIn(MemberList list) {
         return list.after(this).equals(list);

@@ -66,7 +66,7 @@ final class TcpNode implements AutoCloseable {
                 System::nanoTime,
                 driving,
                 4L << 30,
-                command -> command);
+                (command, member, caller) -> command);
     }
 
     /** Returns settings with another clock and heap. */
