@@ -1,6 +1,9 @@
 package io.quorate.embedded.zookeeper;
 
 import io.quorate.embedded.tree.Result;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -41,9 +44,11 @@ final class LimitLog {
         }
     }
 
+    private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private final Consumer<String> lines;
     private final LongSupplier nanos;
-    private final RareLines rare = new RareLines();
+    private final Map<String, Long> lastNanos = new HashMap<>();
 
     LimitLog(Consumer<String> lines, LongSupplier nanos) {
         this.lines = lines;
@@ -71,8 +76,23 @@ final class LimitLog {
      * @param kind a constant
      */
     synchronized void warn(String kind, String line) {
-        if (rare.admit(kind, nanos.getAsLong())) {
+        if (admit(kind)) {
             lines.accept(line);
         }
+    }
+
+    /**
+     * Returns whether to log a line now, for a caller that has its own logger.
+     *
+     * @param kind a constant
+     */
+    synchronized boolean admit(String kind) {
+        long now = nanos.getAsLong();
+        Long last = lastNanos.get(kind);
+        if (last != null && now - last < PAUSE_NANOS) {
+            return false;
+        }
+        lastNanos.put(kind, now);
+        return true;
     }
 }

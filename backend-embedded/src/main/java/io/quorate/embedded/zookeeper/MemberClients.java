@@ -45,7 +45,6 @@ final class MemberClients implements Serving.Observer {
     private List<NodeChange> lastChanges = List.of();
     private @Nullable Member observed;
     private final Traffic traffic = new Traffic();
-    private final RareLines rareLines = new RareLines();
 
     MemberClients(
             ServedEnsemble ensemble,
@@ -223,7 +222,7 @@ final class MemberClients implements Serving.Observer {
 
     /** Returns whether to log a line of a kind that clients can cause at will. */
     boolean mayLog(String kind) {
-        return rareLines.admit(kind, ensemble.roundNanos());
+        return resources.limits().admit(kind);
     }
 
     // ---- what the member does
