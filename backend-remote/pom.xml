@@ -89,6 +89,10 @@
           <forkCount>6</forkCount>
           <!-- The longest class comes among the first that way. -->
           <runOrder>alphabetical</runOrder>
+          <systemPropertyVariables>
+            <!-- ZooKeeper reads it once, when the first test loads the class of its server. -->
+            <zookeeper.enforceQuota>true</zookeeper.enforceQuota>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>

@@ -29,13 +29,14 @@ final class Chunks {
     }
 
     /** Splits paths into lists that fit into one request each. */
-    static List<List<String>> of(List<String> paths, int largestValue, boolean withChildren) {
+    static List<List<String>> of(List<String> paths, int largestValue, boolean withChildren, int maxRequestBytes) {
+        int goal = Math.min(REQUEST_GOAL, maxRequestBytes);
         List<List<String>> chunks = new ArrayList<>();
         List<String> chunk = new ArrayList<>();
         int bytes = 0;
         for (String path : paths) {
             int size = (path.length() * 3 + 16) * (withChildren ? 2 : 1);
-            if (!chunk.isEmpty() && (chunk.size() == count(largestValue) || bytes + size > REQUEST_GOAL)) {
+            if (!chunk.isEmpty() && (chunk.size() == count(largestValue) || bytes + size > goal)) {
                 chunks.add(chunk);
                 chunk = new ArrayList<>();
                 bytes = 0;

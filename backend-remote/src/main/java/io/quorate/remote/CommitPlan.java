@@ -46,11 +46,15 @@ final class CommitPlan {
     /** The largest number of bytes that an operation takes in a request besides its path and data. */
     private static final int OVERHEAD = 96;
 
+    /** The most characters that a server appends to the name of a sequential node. */
+    private static final int SEQUENCE_LENGTH = 11;
+
     private final List<ACL> acl;
     private final List<Op> ops = new ArrayList<>();
     private final List<Step> steps = new ArrayList<>();
     private final TreeSet<Integer> bumps = new TreeSet<>();
     private long bytes;
+    private long ownedBytes;
 
     CommitPlan(List<ACL> acl) {
         this.acl = acl;
@@ -98,6 +102,9 @@ final class CommitPlan {
 
     private void create(Purpose purpose, int index, String path, byte @Nullable [] data, CreateMode mode) {
         add(Op.create(path, data, acl, mode), purpose, index, length(data));
+        if (mode.isEphemeral()) {
+            ownedBytes += OwnedPaths.size(path) + (mode.isSequential() ? SEQUENCE_LENGTH : 0);
+        }
         if (!mode.isSequential()) {
             bumps.add(IncarnationStripes.stripeOf(path));
         }
@@ -145,6 +152,11 @@ final class CommitPlan {
             index++;
         }
         return index;
+    }
+
+    /** Returns the size of the paths of the entries that the session will own; see {@link OwnedPaths}. */
+    long ownedBytes() {
+        return ownedBytes;
     }
 
     /** Returns an upper bound for the size of the request. */

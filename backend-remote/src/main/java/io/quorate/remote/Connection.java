@@ -101,11 +101,28 @@ final class Connection {
         client.setProperty(
                 ZKClientConfig.ZOOKEEPER_REQUEST_TIMEOUT,
                 Integer.toString(Math.max(1, millis(config.connectionTimeout()) / 2)));
-        client.setProperty(ZKConfig.JUTE_MAXBUFFER, Integer.toString(MAX_REPLY_BYTES));
         for (Map.Entry<String, String> property : config.clientProperties().entrySet()) {
             client.setProperty(property.getKey(), property.getValue());
         }
+        client.setProperty(ZKConfig.JUTE_MAXBUFFER, Integer.toString(maxReplyBytes(config)));
         return client;
+    }
+
+    /** Ignores a lower limit: the client would close the connection at a larger reply, and the read would never end. */
+    private static int maxReplyBytes(ZooKeeperOptions config) {
+        String given = config.clientProperties().get(ZKConfig.JUTE_MAXBUFFER);
+        if (given == null) {
+            return MAX_REPLY_BYTES;
+        }
+        Integer bytes = Ints.tryParse(given.trim());
+        if (bytes != null && bytes >= MAX_REPLY_BYTES) {
+            return bytes;
+        }
+        log.warn(
+                "The client property jute.maxbuffer is ignored, because it is not a decimal number of at least {};"
+                        + " use maxRequestBytes to limit requests",
+                MAX_REPLY_BYTES);
+        return MAX_REPLY_BYTES;
     }
 
     /** Begins to connect, without waiting for a server. */

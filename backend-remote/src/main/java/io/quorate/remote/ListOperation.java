@@ -83,7 +83,7 @@ final class ListOperation extends ReadOperation<Listing> {
         int current = generation;
         List<Entry> entries = new ArrayList<>();
         List<List<String>> chunks =
-                Chunks.of(keys.stream().map(context.paths()::path).toList(), 0, false);
+                Chunks.of(keys.stream().map(context.paths()::path).toList(), 0, false, context.maxRequestBytes());
         int[] outstanding = {chunks.size()};
         if (chunks.isEmpty()) {
             ordered(entries);

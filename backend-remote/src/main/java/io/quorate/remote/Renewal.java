@@ -243,6 +243,10 @@ final class Renewal {
                 barrier.acknowledged = true;
                 proven(sentAt);
                 restore();
+            } else if (code == Code.QUOTAEXCEEDED) {
+                // Above a hard quota, ZooKeeper even refuses to shrink a node. This refusal has passed a quorum, too.
+                barrier.acknowledged = true;
+                proven(sentAt);
             } else {
                 barrier.failure = Replies.failure(code, "renewing the session");
                 log.warn("ZooKeeper answers {} to the renewal of the session at {}", code, path);

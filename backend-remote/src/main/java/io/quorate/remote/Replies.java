@@ -53,6 +53,13 @@ final class Replies {
 
     /** Returns the exception for a code that has no special meaning for the operation. Nothing was changed. */
     static QuorateException failure(Code code, String what) {
+        if (code == RequestLimit.TOO_LARGE) {
+            return new BackendUnavailableException(
+                    BackendUnavailableException.Reason.OVERLOADED,
+                    what + " needs a request at which the servers close the connection;"
+                            + " set maxRequestBytes below their jute.maxbuffer",
+                    null);
+        }
         return switch (code) {
             case NOAUTH, AUTHFAILED, INVALIDACL, SESSIONCLOSEDREQUIRESASLAUTH ->
                 new AccessDeniedException(

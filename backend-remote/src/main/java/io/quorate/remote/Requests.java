@@ -1,5 +1,7 @@
 package io.quorate.remote;
 
+import io.quorate.TooLargeException;
+import io.quorate.spi.Ticker;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -36,6 +38,7 @@ final class Requests {
     private final ZooKeeper zooKeeper;
     private final Lane lane;
     private final Dispatcher dispatcher;
+    private final RequestLimit limit;
     private final Runnable whenExpired;
 
     /**
@@ -43,7 +46,8 @@ final class Requests {
      *
      * @param whenExpired runs when a server reports that the session has expired
      */
-    Requests(ZooKeeper zooKeeper, Lane lane, Dispatcher dispatcher, Runnable whenExpired) {
+    Requests(ZooKeeper zooKeeper, Lane lane, Dispatcher dispatcher, Ticker ticker, Runnable whenExpired) {
+        this.limit = new RequestLimit(zooKeeper, lane, ticker);
         this.zooKeeper = zooKeeper;
         this.lane = lane;
         this.dispatcher = dispatcher;
@@ -57,12 +61,53 @@ final class Requests {
      */
     void multi(Operation op, List<Op> ops, BiConsumer<Code, List<OpResult>> reply) {
         long epoch = dispatcher.epoch();
+        int bytes = RequestLimit.size(ops);
+        Code admission = limit.admit(bytes);
+        if (admission != Code.OK) {
+            refuseInOrder(op, admission, code -> reply.accept(code, List.of()));
+            return;
+        }
         zooKeeper.multi(
                 ops,
-                (rc, path, context, results) -> deliver(op, epoch, rc, code -> {
-                    boolean perOperation = results != null && !results.isEmpty();
-                    reply.accept(perOperation ? Code.OK : code, perOperation ? results : List.of());
-                }),
+                (rc, path, context, results) -> {
+                    if (rc == Code.CONNECTIONLOSS.intValue()) {
+                        lane.post(() -> limit.lost(bytes));
+                    }
+                    deliver(op, epoch, rc, code -> {
+                        boolean perOperation = results != null && !results.isEmpty();
+                        reply.accept(perOperation ? Code.OK : code, perOperation ? results : List.of());
+                    });
+                },
+                null);
+    }
+
+    /** Sends a small read in the place of a request, so that its refusal arrives in the order of the replies. */
+    private void refuseInOrder(Operation op, Code refusal, Consumer<Code> reply) {
+        long epoch = dispatcher.epoch();
+        zooKeeper.exists(
+                "/",
+                false,
+                (rc, path, context, stat) ->
+                        deliver(op, epoch, rc == Code.CONNECTIONLOSS.intValue() ? rc : refusal.intValue(), reply),
+                null);
+    }
+
+    /** Returns the error for a transaction that was refused with {@link RequestLimit#TOO_LARGE}. */
+    TooLargeException tooLarge(List<Op> ops) {
+        int bytes = RequestLimit.size(ops);
+        return new TooLargeException(
+                "bytes in one request (the servers close the connection, and may allow even fewer;"
+                        + " set maxRequestBytes below their jute.maxbuffer)",
+                Math.min(bytes, limit.refused()) - 1L,
+                bytes);
+    }
+
+    /** Lists the paths of the session's ephemeral nodes; none unless the code is {@link Code#OK}. */
+    void ephemerals(Operation op, BiConsumer<Code, List<String>> reply) {
+        long epoch = dispatcher.epoch();
+        zooKeeper.getEphemerals(
+                (rc, context, paths) ->
+                        deliver(op, epoch, rc, code -> reply.accept(code, paths == null ? List.of() : paths)),
                 null);
     }
 

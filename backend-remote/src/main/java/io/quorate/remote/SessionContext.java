@@ -19,6 +19,7 @@ record SessionContext(
         Renewal renewal,
         SlotPool slots,
         Removals removals,
+        OwnedPaths owned,
         IncarnationStripes stripes,
         WatchRegistry watches) {
 

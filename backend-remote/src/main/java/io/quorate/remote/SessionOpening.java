@@ -165,7 +165,7 @@ final class SessionOpening implements Watcher {
         PathMapping paths = new PathMapping(config.namespace(), options.namespace());
         List<ACL> acl = config.acl();
         Layout layout = new Layout(paths.privateRoot(), acl);
-        Requests requests = new Requests(zooKeeper, lane, dispatcher, this::expired);
+        Requests requests = new Requests(zooKeeper, lane, dispatcher, config.ticker(), this::expired);
         IncarnationStripes stripes = new IncarnationStripes(layout);
         SessionContext made = new SessionContext(
                 id,
@@ -180,6 +180,7 @@ final class SessionOpening implements Watcher {
                 new Renewal(layout, stripes, id.value(), acl, granted, config.ticker(), lane, dispatcher, requests),
                 new SlotPool(layout, id.value(), acl, dispatcher),
                 new Removals(lane, dispatcher),
+                new OwnedPaths(dispatcher, requests, config.maxRequestBytes()),
                 stripes,
                 new WatchRegistry(lane, dispatcher, requests));
         context = made;

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.Op;
+import org.apache.zookeeper.OpResult;
 import org.apache.zookeeper.data.ACL;
 import org.jspecify.annotations.Nullable;
 
@@ -83,6 +84,13 @@ final class SlotPool {
         /** Returns whether the slot has the version that the commit in flight gives it. */
         boolean isWritten(int current) {
             return current == (exists ? version + 1 : 1);
+        }
+
+        /** Returns whether a reading of the slot shows the state before the commit in flight. */
+        boolean isUnchanged(OpResult read) {
+            return read instanceof OpResult.GetDataResult found
+                    ? exists && found.getStat().getVersion() == version
+                    : !exists && Replies.isNoNode(read);
         }
 
         /** Records that the slot does not exist. Returns whether it has existed before, which means that an operator deleted it. */

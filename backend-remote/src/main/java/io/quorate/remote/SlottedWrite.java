@@ -30,6 +30,11 @@ abstract class SlottedWrite extends Operation {
     private long sentEpoch;
     private int transmission;
 
+    /** The room that this write has reserved in {@link OwnedPaths}. */
+    private long reserved;
+
+    private @Nullable Operation recount;
+
     /** The removals of tickets that the transaction in flight takes with it. */
     private List<TicketRemoval> removals = List.of();
 
@@ -101,7 +106,32 @@ abstract class SlottedWrite extends Operation {
             failNow(new TooLargeException("bytes in one commit", context.maxRequestBytes(), plan.bytes()));
             return;
         }
-        transmit(plan);
+        if (reserve(plan.ownedBytes())) {
+            transmit(plan);
+        }
+    }
+
+    /** Returns whether the session may own the new entries. If not, the operation has failed or waits for a recount. */
+    private boolean reserve(long bytes) {
+        if (bytes <= reserved) {
+            return true;
+        }
+        Operation awaited = recount;
+        if (context.owned().reserve(bytes - reserved)) {
+            reserved = bytes;
+            recount = null;
+            return true;
+        }
+        if (awaited != null && awaited.done) {
+            failNow(context.owned().refusal());
+        } else {
+            // The tickets that the session has given back must not count.
+            context.removals().send();
+            awaited = context.owned().recount();
+            recount = awaited;
+            await(awaited);
+        }
+        return false;
     }
 
     @Override
@@ -143,6 +173,10 @@ abstract class SlottedWrite extends Operation {
         inFlight = false;
         int failure = Replies.firstFailure(results);
         answerRemovals(!results.isEmpty() && failure < 0);
+        if (code == RequestLimit.TOO_LARGE) {
+            tooLarge(plan);
+            return;
+        }
         if (results.isEmpty()) {
             failNow(Replies.failure(code, "a commit"));
             return;
@@ -166,6 +200,32 @@ abstract class SlottedWrite extends Operation {
         released(stat.getVersion());
         context.renewal().proven(sentAt);
         succeeded(plan, results, stat.getMzxid());
+    }
+
+    /** Fails a transaction that the servers cannot receive, unless an earlier attempt has taken effect. */
+    private void tooLarge(CommitPlan plan) {
+        decisive = false;
+        if (plan.step(plan.ops().size() - 1).purpose() == CommitPlan.Purpose.REMOVAL) {
+            // It may fit without the removals.
+            send();
+            return;
+        }
+        QuorateException refusal = context.requests().tooLarge(plan.ops());
+        SlotPool.Slot mine = slot;
+        if (!uncertain || mine == null) {
+            failNow(refusal);
+            return;
+        }
+        context.requests().multi(this, List.of(Op.getData(mine.path())), (code, results) -> {
+            if (results.isEmpty()) {
+                failNow(refusal);
+            } else if (mine.isUnchanged(results.get(0))) {
+                uncertain = false;
+                failNow(refusal);
+            } else {
+                slotRead(mine, results.get(0));
+            }
+        });
     }
 
     /** Handles a slot that has changed: an earlier attempt has taken effect, or another client interferes. */
@@ -214,15 +274,18 @@ abstract class SlottedWrite extends Operation {
         context.requests().multi(this, List.of(Op.getData(mine.path())), (code, results) -> {
             if (results.isEmpty()) {
                 failNow(Replies.failure(code, "reading the outcome of a commit"));
-            } else if (results.get(0) instanceof OpResult.GetDataResult read) {
-                slotRead(mine, read.getStat());
             } else {
-                slotGone();
+                slotRead(mine, results.get(0));
             }
         });
     }
 
-    private void slotRead(SlotPool.Slot mine, Stat stat) {
+    private void slotRead(SlotPool.Slot mine, OpResult read) {
+        if (!(read instanceof OpResult.GetDataResult found)) {
+            slotGone();
+            return;
+        }
+        Stat stat = found.getStat();
         boolean asExpected = mine.isWritten(stat.getVersion());
         mine.at(stat.getVersion());
         if (uncertain && asExpected) {
@@ -248,6 +311,8 @@ abstract class SlottedWrite extends Operation {
 
     /** Frees the slot, once the result is certain. */
     final void release() {
+        context.owned().settle(reserved);
+        reserved = 0;
         SlotPool.Slot mine = slot;
         slot = null;
         if (mine != null) {

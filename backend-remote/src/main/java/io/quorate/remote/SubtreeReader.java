@@ -182,7 +182,8 @@ final class SubtreeReader {
 
     private List<List<String>> read(List<String> paths, Part part) {
         int current = generation;
-        List<List<String>> chunks = Chunks.of(paths, largestValue, part == Part.DATA_AND_CHILDREN);
+        List<List<String>> chunks =
+                Chunks.of(paths, largestValue, part == Part.DATA_AND_CHILDREN, context.maxRequestBytes());
         outstanding += chunks.size();
         for (List<String> chunk : chunks) {
             context.requests().multi(owner, requests(chunk, part), (code, results) -> {

@@ -369,7 +369,7 @@ public final class ZooKeeperOptions {
 
         /**
          * Sets properties of ZooKeeper's client for this backend alone, such as TLS and SASL settings, named as in ZooKeeper's {@code
-         * ZKClientConfig}. Their values do not appear in logs or messages.
+         * ZKClientConfig}. Their values do not appear in logs or messages. A {@code jute.maxbuffer} below 320 MiB is ignored.
          */
         public Builder clientProperties(Map<String, String> value) {
             this.clientProperties = value;
@@ -388,7 +388,10 @@ public final class ZooKeeperOptions {
             return this;
         }
 
-        /** Sets the largest request, in bytes. It must not exceed the {@code jute.maxbuffer} of the servers. */
+        /**
+         * Sets the largest request, in bytes. It must not exceed the {@code jute.maxbuffer} of the servers. The paths of the entries
+         * that one session owns may take twice as much.
+         */
         public Builder maxRequestBytes(int value) {
             this.maxRequestBytes = value;
             return this;

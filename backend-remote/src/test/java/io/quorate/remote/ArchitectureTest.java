@@ -10,6 +10,7 @@ final class ArchitectureTest extends ArchitectureContract {
             "io.quorate.remote..",
             "com.google.common..",
             "org.apache.curator..",
+            "org.apache.jute",
             "org.apache.zookeeper..",
             "org.slf4j",
             "org.jspecify.annotations");

@@ -14,8 +14,12 @@ final class SharedServers {
     private SharedServers() {}
 
     /** Returns the fixture of one test, on so many servers. */
-    static synchronized ZooKeeperFixture newFixture(int size) {
-        return new ZooKeeperFixture(SERVERS.computeIfAbsent(size, SharedServers::start));
+    static ZooKeeperFixture newFixture(int size) {
+        return new ZooKeeperFixture(servers(size));
+    }
+
+    static synchronized ZooKeeperServers servers(int size) {
+        return SERVERS.computeIfAbsent(size, SharedServers::start);
     }
 
     private static ZooKeeperServers start(int size) {

@@ -30,6 +30,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.utils.DefaultZookeeperFactory;
@@ -75,6 +76,7 @@ class ZooKeeperFixture implements BackendFixture {
     private final Key backendNamespace;
     private final Key sessionNamespace;
     private final Duration minSessionTimeout;
+    private final UnaryOperator<ZooKeeperOptions.Builder> settings;
     private final List<Link> links = new CopyOnWriteArrayList<>();
     private final List<ZooKeeperBackend> backends = new ArrayList<>();
     private final ZooKeeperBackend backend;
@@ -115,6 +117,21 @@ class ZooKeeperFixture implements BackendFixture {
      * @param minSessionTimeout the shortest session time-out that the servers grant
      */
     ZooKeeperFixture(TestedServers servers, Key backendNamespace, Key sessionNamespace, Duration minSessionTimeout) {
+        this(servers, backendNamespace, sessionNamespace, minSessionTimeout, options -> options);
+    }
+
+    /** Creates a fixture whose backends have other options, in a new namespace. */
+    ZooKeeperFixture(TestedServers servers, Key backendNamespace, UnaryOperator<ZooKeeperOptions.Builder> settings) {
+        this(servers, backendNamespace, Key.of("tests"), Duration.ofMillis(500), settings);
+    }
+
+    private ZooKeeperFixture(
+            TestedServers servers,
+            Key backendNamespace,
+            Key sessionNamespace,
+            Duration minSessionTimeout,
+            UnaryOperator<ZooKeeperOptions.Builder> settings) {
+        this.settings = settings;
         this.servers = servers;
         this.backendNamespace = backendNamespace;
         this.sessionNamespace = sessionNamespace;
@@ -130,13 +147,14 @@ class ZooKeeperFixture implements BackendFixture {
     }
 
     private ZooKeeperBackend make() {
-        ZooKeeperBackend made = ZooKeeperBackend.create(ZooKeeperOptions.builder(servers.connectString())
-                .namespace(backendNamespace)
-                .connectionTimeout(CONNECTION_TIMEOUT)
-                .minSessionTimeout(minSessionTimeout)
-                .maxSessionTimeout(Duration.ofSeconds(60))
-                .curator(this::curator)
-                .build());
+        ZooKeeperBackend made =
+                ZooKeeperBackend.create(settings.apply(ZooKeeperOptions.builder(servers.connectString()))
+                        .namespace(backendNamespace)
+                        .connectionTimeout(CONNECTION_TIMEOUT)
+                        .minSessionTimeout(minSessionTimeout)
+                        .maxSessionTimeout(Duration.ofSeconds(60))
+                        .curator(this::curator)
+                        .build());
         backends.add(made);
         return made;
     }

@@ -16,6 +16,8 @@ final class ServerProperties {
         System.setProperty("zookeeper.jmx.log4j.disable", "true");
         // A restart within the JVM finds what was written, synced or not; the JVM's death ends the test anyway.
         System.setProperty("zookeeper.forceSync", "no");
+        // Also set in pom.xml, because another test may load the server's class first.
+        System.setProperty("zookeeper.enforceQuota", "true");
         // In KiB; by default every log file begins as 64 MiB of zeros.
         System.setProperty("zookeeper.preAllocSize", "64");
     }

@@ -27,8 +27,13 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.retry.RetryOneTime;
 import org.apache.curator.test.InstanceSpec;
 import org.apache.curator.test.QuorumConfigBuilder;
+import org.apache.zookeeper.Quotas;
+import org.apache.zookeeper.StatsTrack;
 import org.apache.zookeeper.data.StatPersisted;
 import org.apache.zookeeper.server.ContainerManager;
 import org.apache.zookeeper.server.DataNode;
@@ -392,6 +397,26 @@ public final class ZooKeeperServers implements TestedServers, AutoCloseable {
     public void reapContainers() throws InterruptedException {
         ZooKeeperServer leader = leading();
         new ContainerManager(leader.getZKDatabase(), new Submission(leader), 1, Integer.MAX_VALUE).checkContainers();
+    }
+
+    /** Sets the hard quota of a subtree, as the command {@code setquota} does. The value -1 means no limit. */
+    public void setHardQuota(String path, long nodes, long bytes) {
+        StatsTrack quota = new StatsTrack();
+        quota.setCountHardLimit(nodes);
+        quota.setByteHardLimit(bytes);
+        try (CuratorFramework admin = CuratorFrameworkFactory.builder()
+                .connectString(connectString())
+                .retryPolicy(new RetryOneTime(100))
+                .ensembleTracker(false)
+                .build()) {
+            admin.start();
+            admin.create().orSetData().creatingParentsIfNeeded().forPath(Quotas.limitPath(path), quota.getStatsBytes());
+            if (admin.checkExists().forPath(Quotas.statPath(path)) == null) {
+                admin.create().forPath(Quotas.statPath(path), new StatsTrack().getStatsBytes());
+            }
+        } catch (Exception e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     /**

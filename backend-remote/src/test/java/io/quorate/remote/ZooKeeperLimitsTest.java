@@ -1,0 +1,183 @@
+package io.quorate.remote;
+
+import static io.quorate.remote.ZooKeeperSessionTest.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.BackendUnavailableException.Reason;
+import io.quorate.Bytes;
+import io.quorate.Commit;
+import io.quorate.CommitResult;
+import io.quorate.Entry;
+import io.quorate.Key;
+import io.quorate.TooLargeException;
+import io.quorate.remote.testing.ZooKeeperServers;
+import io.quorate.spi.Listing;
+import io.quorate.spi.Read;
+import io.quorate.spi.Session;
+import io.quorate.spi.SessionState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A session at the limits of a real server, which has the default {@code jute.maxbuffer}. */
+@Timeout(120)
+final class ZooKeeperLimitsTest {
+
+    private static final Key KEY = Key.of("entry");
+    private static final Key OWNED = Key.of("owned");
+    private static final Key LONG_PARENT = Key.of(("/" + "x".repeat(220)).repeat(4));
+
+    private final Key namespace = ZooKeeperFixture.newName();
+
+    @SuppressWarnings("NullAway.Init")
+    private ZooKeeperServers servers;
+
+    @SuppressWarnings("NullAway.Init")
+    private ZooKeeperFixture fixture;
+
+    @BeforeEach
+    void startServer() throws Exception {
+        servers = ZooKeeperServers.standalone();
+    }
+
+    @AfterEach
+    void stopServer() throws Exception {
+        try {
+            fixture.close();
+        } finally {
+            servers.close();
+        }
+    }
+
+    private Session open(UnaryOperator<ZooKeeperOptions.Builder> settings) {
+        fixture = new ZooKeeperFixture(servers, namespace, settings);
+        Session session = await(fixture.backend().open(fixture.options("client")));
+        await(session.commit(Commit.builder().createOwned(OWNED, value(1)).build()));
+        return session;
+    }
+
+    private static Bytes value(int bytes) {
+        return Bytes.of(new byte[bytes]);
+    }
+
+    private static CompletableFuture<CommitResult> create(Session session, Key key, int bytes) {
+        return session.commit(Commit.builder().create(key, value(bytes)).build());
+    }
+
+    @Test
+    void requestAboveTheServersLimitFailsAlone() {
+        Session session = open(options -> options.maxRequestBytes(2_000_000).maxValueBytes(2_000_000));
+
+        CompletableFuture<CommitResult> tooLarge = create(session, KEY, 1_100_000);
+        CompletableFuture<CommitResult> sameKey = create(session, KEY, 7);
+        CompletableFuture<CommitResult> large = create(session, Key.of("large"), 1_000_000);
+
+        assertThatThrownBy(() -> fixture.await(tooLarge))
+                .isInstanceOf(TooLargeException.class)
+                .hasMessageContaining("jute.maxbuffer");
+        await(sameKey);
+        await(large);
+        assertThat(await(session.get(OWNED, Read.LATEST))).isPresent();
+
+        List<SessionState> states = new CopyOnWriteArrayList<>();
+        session.onState(states::add);
+        assertThatThrownBy(() -> fixture.await(create(session, Key.of("again"), 1_200_000)))
+                .isInstanceOf(TooLargeException.class);
+        assertThat(states).as("changes of the connection").isEmpty();
+    }
+
+    @Test
+    void largeCommitSucceedsAfterOrdinaryConnectionLosses() {
+        Session session = open(options -> options);
+
+        fixture.loseNextRequest(session);
+        await(create(session, KEY, 500_000));
+        fixture.loseNextReply(session);
+        long revision = await(create(session, Key.of("second"), 500_000)).revision();
+
+        assertThat(await(session.get(Key.of("second"), Read.LATEST))
+                        .orElseThrow()
+                        .createRevision())
+                .isEqualTo(revision);
+    }
+
+    @Test
+    void repliesArriveDespiteALowLimitInTheClientProperties() {
+        Session session = open(options -> options.clientProperties(Map.of("jute.maxbuffer", "16384")));
+        await(create(session, KEY, 100_000));
+        Commit.Builder children = Commit.builder();
+        for (int i = 0; i < 100; i++) {
+            children.create(KEY.child("c".repeat(200) + i), value(0));
+        }
+        await(session.commit(children.build()));
+
+        assertThat(await(session.get(KEY, Read.LATEST))).isPresent();
+        assertThat(await(session.list(KEY, Listing.Content.KEYS, Read.LATEST)).keys())
+                .hasSize(100);
+    }
+
+    private static CompletableFuture<CommitResult> ownHundred(Session session, int batch) {
+        Commit.Builder commit = Commit.builder();
+        for (int i = 0; i < 100; i++) {
+            commit.createOwned(LONG_PARENT.child(batch + "-" + i), value(0));
+        }
+        return session.commit(commit.build());
+    }
+
+    @Test
+    void serverRestartsAfterTheEndOfAFullSession() throws Exception {
+        Session session = open(options -> options);
+        await(create(session, LONG_PARENT, 0));
+        List<CompletableFuture<Boolean>> refused = new ArrayList<>();
+        for (int batch = 0; batch < 30; batch++) {
+            refused.add(ownHundred(session, batch).handle((done, failure) -> Reason.OVERLOADED.isReasonOf(failure)));
+        }
+        long refusals = refused.stream().filter(fixture::await).count();
+        await(session.closeAsync());
+
+        servers.restart();
+
+        assertThat(refusals).isEqualTo(8);
+        assertThat(servers.ephemeralsBelow(namespace.toString())).isEmpty();
+    }
+
+    @Test
+    void entriesThatAnotherClientDeletesMakeRoom() {
+        Session session = open(options -> options.maxRequestBytes(150_000).maxValueBytes(1_000));
+        for (int batch = 0; batch < 3; batch++) {
+            await(ownHundred(session, batch));
+        }
+        assertThatThrownBy(() -> fixture.await(ownHundred(session, 3))).matches(Reason.OVERLOADED::isReasonOf);
+
+        fixture.deleteRaw(LONG_PARENT);
+
+        await(ownHundred(session, 3));
+    }
+
+    @Test
+    void sessionAboveAHardQuotaReadsAndDeletes() {
+        Session session = open(options -> options);
+        await(create(session, KEY, 10_000));
+        Entry entry = await(session.get(KEY, Read.LATEST)).orElseThrow();
+        // Leaves data in the node that the next renewal empties.
+        await(session.commit(Commit.builder().update(entry, value(10_000)).build()));
+        servers.setHardQuota(namespace.toString(), -1, 5_000);
+
+        assertThatThrownBy(() -> fixture.await(create(session, Key.of("more"), 1)))
+                .matches(Reason.STORAGE_FULL::isReasonOf);
+        long proven = session.provenUntilNanos();
+        assertThat(await(session.get(OWNED, Read.LATEST))).isPresent();
+        assertThat(session.provenUntilNanos() - proven).isPositive();
+
+        await(session.commit(Commit.builder().delete(KEY).build()));
+        await(create(session, Key.of("more"), 1));
+    }
+}
