@@ -11,6 +11,7 @@ import io.quorate.CommitResult;
 import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.TooLargeException;
+import io.quorate.remote.testing.Frame;
 import io.quorate.remote.testing.ZooKeeperServers;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
@@ -20,8 +21,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -99,14 +103,33 @@ final class ZooKeeperLimitsTest {
         Session session = open(options -> options);
 
         fixture.loseNextRequest(session);
+        CompletableFuture<?> cuts = cutLargeProbes(session, 1);
         await(create(session, KEY, 500_000));
-        fixture.loseNextReply(session);
-        long revision = await(create(session, Key.of("second"), 500_000)).revision();
 
-        assertThat(await(session.get(Key.of("second"), Read.LATEST))
-                        .orElseThrow()
-                        .createRevision())
+        assertThat(cuts).isCompleted();
+    }
+
+    @Test
+    void commitThatHasHappenedIsNeverReportedAsTooLarge() {
+        Session session = open(options -> options);
+
+        fixture.loseNextReply(session);
+        CompletableFuture<?> cuts = cutLargeProbes(session, 3);
+        long revision = fixture.await(create(session, KEY, 500_000)).revision();
+
+        assertThat(cuts).isCompleted();
+        assertThat(await(session.get(KEY, Read.LATEST)).orElseThrow().createRevision())
                 .isEqualTo(revision);
+    }
+
+    /** Breaks so many connections at their second probe, as a server with a lower limit would. */
+    private CompletableFuture<Void> cutLargeProbes(Session session, int connections) {
+        Map<Integer, Integer> firstProbes = new ConcurrentHashMap<>();
+        Predicate<Frame> secondProbe = frame -> frame.paths().contains("/quorate-probe")
+                && firstProbes.computeIfAbsent(frame.connection(), unused -> frame.xid()) != frame.xid();
+        return CompletableFuture.allOf(IntStream.range(0, connections)
+                .mapToObj(i -> fixture.proxy(session).cutBeforeRequest(secondProbe))
+                .toArray(CompletableFuture<?>[]::new));
     }
 
     @Test
