@@ -251,16 +251,16 @@ final class DiskFaultTest {
             ensemble.write("a", "1");
             int follower = ensemble.follower();
             long reserve = DurableEnsemble.SMALL.reserveBytes();
-            ensemble.disk(follower).setUsable(reserve - 1);
+            ensemble.disk(follower).setUsable(reserve / 8 - 1);
             awaitLooking(ensemble, follower, "stands aside");
             long applied = ensemble.status(follower).applied();
             ensemble.write("a", "2");
             assertThat(ensemble.read("a")).contains("2");
-            ensemble.disk(follower).setUsable(reserve + reserve / 4);
+            ensemble.disk(follower).setUsable(reserve / 4 - 1);
             ensemble.writeMany(30, 1_000);
             awaitLooking(ensemble, follower, "stands aside");
             assertThat(ensemble.status(follower).applied())
-                    .as("not before there is half as much again")
+                    .as("not before there is twice as much")
                     .isEqualTo(applied);
             ensemble.disk(follower).setUsable(2 * reserve);
             awaitRole(ensemble, follower, BackendView.Role.FOLLOWER);

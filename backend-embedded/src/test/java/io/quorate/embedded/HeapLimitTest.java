@@ -7,6 +7,7 @@ import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
+import io.quorate.TooLargeException;
 import io.quorate.embedded.session.Environment;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Session;
@@ -113,6 +114,23 @@ class HeapLimitTest {
                 delete(session);
             }
             write(session, 100_000);
+        }
+    }
+
+    @Test
+    void commitThatNoLeaderCouldReceiveFailsBeforeItIsSent() {
+        try (EmbeddedEnsemble ensemble = start()) {
+            Session session = open(ensemble.backend());
+            Commit.Builder commit = Commit.builder();
+            Bytes value = Bytes.of(new byte[500_000]);
+            for (int i = 0; i < 100; i++) {
+                commit.create(Key.of("/k" + i), value);
+            }
+
+            assertThat(session.commit(commit.build()))
+                    .failsWithin(Duration.ZERO)
+                    .withThrowableThat()
+                    .withCauseInstanceOf(TooLargeException.class);
         }
     }
 

@@ -76,8 +76,9 @@ final class DirectoryLock {
             }
             if (name.equals(Names.LOCK) && creation == StandardOpenOption.CREATE) {
                 String pid = Long.toString(ProcessHandle.current().pid());
-                channel.truncate(0);
+                // In this order the file keeps its block, so that a member can start on a full disk.
                 channel.write(ByteBuffer.wrap(pid.getBytes(StandardCharsets.US_ASCII)), 0);
+                channel.truncate(pid.length());
             }
             return lock;
         } catch (OverlappingFileLockException e) {

@@ -38,6 +38,10 @@ public final class MemberStorage implements Closeable {
     private final SnapshotStore snapshots;
     private final RecoveryReport report;
     private FreeSpace space;
+
+    /** Whether the storage has deleted files since it last measured the space. */
+    private boolean purged;
+
     private final AtomicBoolean closed = new AtomicBoolean();
 
     MemberStorage(
@@ -395,16 +399,54 @@ public final class MemberStorage implements Closeable {
      * @param keptAfter the records after this index stay, because other members may ask for them
      */
     public void purge(long keptAfter) {
+        purge(keptAfter, Long.MAX_VALUE);
+    }
+
+    /**
+     * Does what {@link #purge(long)} does. If the space {@linkplain #isTight is tight}, one verified snapshot is enough.
+     *
+     * @param neededFrom the snapshots from this index on and the records after it stay, because they are being sent
+     */
+    public void purge(long keptAfter, long neededFrom) {
+        int before = fileCount();
         failStop.run("purging", () -> {
-            long replaced = snapshots.purge(meta().identity().incarnation());
-            log.purge(Math.min(replaced, keptAfter));
+            int required = isTight() ? 1 : config.limits().snapshotsKept();
+            long replaced = snapshots.purge(meta().identity().incarnation(), required, neededFrom);
+            log.purge(Math.min(replaced, Math.min(keptAfter, neededFrom)));
         });
+        purged |= fileCount() < before;
+    }
+
+    private int fileCount() {
+        return snapshots().size() + log.segmentCount();
+    }
+
+    /** Returns whether the last measured space is so short that the storage should keep only the files that a restart needs. */
+    public boolean isTight() {
+        return space.isTight(snapshots.newestBytes());
+    }
+
+    /**
+     * Prepares to delete the log early, because the space is tight: completes the last segment if it is worth a snapshot.
+     *
+     * @return the index that the next snapshot must reach to replace these segments, or {@link Long#MAX_VALUE} if none is worth its cost
+     */
+    public long prepareCompaction() {
+        long step = config.limits().preallocationBytes();
+        // While the member takes writes, it writes at most two bytes of snapshots for each byte of the log.
+        long worthwhile = space.isLow() ? 2 * step : Math.max(4 * step, snapshots.newestBytes() / 2);
+        if (log.completeBytesAfter(snapshots.newestIndex()) < worthwhile) {
+            failStop.run("beginning a segment", () -> log.completeSegmentOf(worthwhile));
+        }
+        return log.completeBytesAfter(snapshots.newestIndex()) < worthwhile ? Long.MAX_VALUE : log.lastCompleteIndex();
     }
 
     /** Measures the free space. Only one thread may call this. */
     public FreeSpace measureSpace() {
         try {
-            space = space.measured(disk.usableSpace());
+            long bytes = disk.usableSpace();
+            space = purged ? space.measuredAfterPurge(bytes) : space.measured(bytes);
+            purged = false;
             return space;
         } catch (IOException e) {
             throw failStop.fail("measuring the free space", e);

@@ -24,6 +24,7 @@ public final class SnapshotReader extends InputStream {
     private long offset = Sectors.SIZE;
     private long blocks;
     private long content;
+    private boolean skipped;
     private boolean complete;
 
     private SnapshotReader(String name, DiskFile file, SnapshotFormat.Header header, ByteBuffer sector) {
@@ -62,6 +63,19 @@ public final class SnapshotReader extends InputStream {
             nextBlock();
         }
         return header;
+    }
+
+    /**
+     * Moves a new reader to a position in the content, without reading the earlier blocks. From then on the reader verifies the checksum of
+     * each block, but not the digest of the whole content.
+     */
+    public void seek(long position) throws IOException {
+        // All blocks but the last one are full.
+        blocks = position / SnapshotFormat.MAX_BLOCK;
+        content = blocks * SnapshotFormat.MAX_BLOCK;
+        offset = Sectors.SIZE + blocks * SnapshotFormat.BLOCK_HEADER + content;
+        skipped = blocks > 0;
+        skipNBytes(position - content);
     }
 
     @Override
@@ -108,7 +122,7 @@ public final class SnapshotReader extends InputStream {
         byte[] expected = Arrays.copyOfRange(trailer.array(), Long.BYTES, trailer.capacity());
         if (SnapshotFormat.crcOfBlock(blocks, trailer) != blockHeader.getInt(4)
                 || trailer.getLong(0) != content
-                || !MessageDigest.isEqual(expected, digest.digest())) {
+                || !(skipped || MessageDigest.isEqual(expected, digest.digest()))) {
             throw damaged("the digest of the content is wrong");
         }
         if (offset != file.size()) {

@@ -16,6 +16,9 @@ final class SnapshotStore {
     /** Snapshots that could not be read. The same threads add to this set. */
     private final Set<Snapshot> damaged = ConcurrentHashMap.newKeySet();
 
+    private long measuredIndex;
+    private long measuredBytes;
+
     /** Creates a store with the found snapshots, oldest first. Recovery has verified the newest one. */
     SnapshotStore(Disk disk, int keep, List<Snapshot> found) {
         this.disk = disk;
@@ -30,6 +33,20 @@ final class SnapshotStore {
 
     long newestIndex() {
         return kept.isEmpty() ? 0 : kept.get(kept.size() - 1).lastIndex();
+    }
+
+    /** Returns the size of the newest snapshot's file, or 0 if there is none or it cannot be opened now. */
+    long newestBytes() {
+        long newest = newestIndex();
+        if (newest != measuredIndex) {
+            try (DiskFile file = disk.openReadOnly(Names.snapshot(newest))) {
+                measuredBytes = file.size();
+                measuredIndex = newest;
+            } catch (IOException e) {
+                return 0;
+            }
+        }
+        return measuredBytes;
     }
 
     /** Returns the newest snapshots that were not verified yet. */
@@ -75,9 +92,11 @@ final class SnapshotStore {
     /**
      * Sets damaged snapshots aside, and deletes those that are older than the required number of verified ones.
      *
+     * @param required the number of verified snapshots that remain
+     * @param neededFrom the snapshots from this index on remain, too
      * @return the last index that the log no longer needs, or 0. Recovery may need the oldest snapshot and the log after it.
      */
-    long purge(long incarnation) throws IOException {
+    long purge(long incarnation, int required, long neededFrom) throws IOException {
         for (Snapshot bad : kept()) {
             if (damaged.remove(bad)) {
                 String name = Names.snapshot(bad.lastIndex());
@@ -86,8 +105,9 @@ final class SnapshotStore {
             }
         }
         List<Snapshot> good = kept.stream().filter(verified::contains).toList();
-        if (good.size() >= keep) {
-            deleteOlderThan(good.get(good.size() - keep).lastIndex());
+        if (good.size() >= required) {
+            deleteOlderThan(
+                    Math.min(neededFrom, good.get(good.size() - required).lastIndex()));
         }
         boolean oldestHolds = !kept.isEmpty() && verified.contains(kept.get(0));
         return oldestHolds ? kept.get(0).lastIndex() : 0;

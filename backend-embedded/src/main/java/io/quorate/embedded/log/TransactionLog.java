@@ -283,6 +283,34 @@ public final class TransactionLog {
         }
     }
 
+    int segmentCount() {
+        return segments.size();
+    }
+
+    /** Returns the size of the complete segments that have records after an index. */
+    long completeBytesAfter(long index) {
+        return segments.subList(0, segments.size() - 1).stream()
+                .filter(segment -> segment.lastIndex() > index)
+                .mapToLong(Segment::end)
+                .sum();
+    }
+
+    /** Returns the last index of the complete segments. */
+    long lastCompleteIndex() {
+        return tail().firstIndex() - 1;
+    }
+
+    /** Begins a new segment if the last one has this size and is durable, so that it can be deleted later. Does nothing on a full disk. */
+    void completeSegmentOf(long bytes) throws IOException {
+        if (!tail().isEmpty() && tail().end() >= bytes && durable.equals(end())) {
+            try {
+                roll();
+            } catch (DiskFullException e) {
+                // The last segment remains in use.
+            }
+        }
+    }
+
     void close() throws IOException {
         for (Segment segment : segments) {
             segment.close();

@@ -19,9 +19,10 @@ import org.slf4j.Logger;
  * Protects the ensemble from a member whose disk is nearly full, full, stalls or is too slow.
  *
  * <p>A follower with little space reports that to its leader at each tick. If a quorum of the members that follow the leader has room,
- * the leader asks the others to stand aside: they leave, their sessions move, and they return when they have room or are needed. A leader
- * without room hands over once only such followers remain. If no quorum has room, all stay, and the leader announces that writes which
- * need space are refused. Reads and deletions continue.
+ * writes continue, and the leader allows the others to stand aside. They keep serving their sessions, which may have no other member,
+ * until their reserve is exhausted. Then they leave, and return when they have room or are needed. A leader with little space hands over to a
+ * follower with room. If no quorum has room, all stay, and the leader announces that writes which need space are refused. Reads and
+ * deletions continue, and {@link Retention} turns the deletions into free space.
  *
  * <p>Each announcement holds for a few ticks and is repeated, so that writes resume soon after an operator has freed space. A member
  * whose disk is full or stalls closes its connections, because it can acknowledge nothing. Its followers notice at once and elect another
@@ -97,6 +98,9 @@ final class DiskGuard {
     /** For how long this member has led without room of its own. */
     private int lowTicks;
 
+    /** The ticks for which a snapshot may still take space that it is about to free. */
+    private int compactingTicks;
+
     private int refusalTicks;
     private boolean aside;
     private boolean behind;
@@ -122,7 +126,7 @@ final class DiskGuard {
         StoreHealth health = store.health();
         if (aside && !member.isServing() && !health.full()) {
             return Optional.of("member " + member.id()
-                    + " stands aside, since it has little disk space left, and returns by itself: "
+                    + " stands aside, since it has almost no disk space left, and returns by itself: "
                     + health.space().advice());
         }
         return behind
@@ -152,24 +156,26 @@ final class DiskGuard {
 
     /** Takes the leader's word that the others manage without this member. */
     void standAside() {
-        if (store.health().spaceLow()) {
+        StoreHealth health = store.health();
+        if (health.full() || (health.space().isExhausted() && compactingTicks == 0)) {
             aside = true;
             log.warn(
                     "member {} stands aside, since others have more disk space: {}",
                     member.id(),
                     store.health().space().advice());
-            member.add(new Event.StandAside(true));
+            member.reviewStandingAside();
         }
     }
 
     void tick() {
         refusalTicks = Math.max(0, refusalTicks - 1);
+        compactingTicks = member.snapshots.isUnderWay() ? 2 * WORD_TICKS : Math.max(0, compactingTicks - 1);
         lowFollowers.replaceAll((id, ticks) -> ticks - 1);
         lowFollowers.values().removeIf(ticks -> ticks <= 0);
         StoreHealth health = store.health();
-        if (aside && !health.spaceLow()) {
+        if (aside && !health.full() && health.space().isReplenished()) {
             aside = false;
-            member.add(new Event.StandAside(false));
+            member.reviewStandingAside();
         }
         if (member.takesWrites()) {
             lead(health.spaceLow());
@@ -218,8 +224,8 @@ final class DiskGuard {
         if (othersSuffice) {
             lowFollowers.keySet().forEach(id -> member.serving().tell(id, new PeerMessage.StandAside()));
             // By then every follower has said whether it has room.
-            if (lowTicks > WORD_TICKS && lowFollowers.isEmpty()) {
-                member.add(new Event.HandOver());
+            if (lowTicks > WORD_TICKS) {
+                member.add(new Event.HandOver(withoutRoom));
             }
         }
     }

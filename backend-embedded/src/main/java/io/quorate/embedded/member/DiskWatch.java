@@ -102,11 +102,11 @@ final class DiskWatch {
         }
     }
 
-    /** Measures the free space, if that was not done just now. */
-    void measureSpace(MemberStorage storage) {
+    /** Measures the free space, if that was not done just now. Returns whether it did. */
+    boolean measureSpace(MemberStorage storage) {
         long now = nanoTime.getAsLong();
         if (now - lastMeasured < MEASURE_NANOS) {
-            return;
+            return false;
         }
         lastMeasured = now;
         FreeSpace before = space;
@@ -114,12 +114,13 @@ final class DiskWatch {
         figures = storage.fileSizes().map(figures::with).orElse(figures);
         if (space.isLow() && !before.isLow()) {
             log.warn(
-                    "member {} has little disk space left: it refuses writes, or leaves them to the others: {}",
+                    "member {} has little disk space left: writes are refused unless enough other members have more: {}",
                     member,
                     space.advice());
         } else if (before.isLow() && !space.isLow()) {
             log.info("member {} has enough disk space again", member);
         }
+        return true;
     }
 
     // ---- on any thread

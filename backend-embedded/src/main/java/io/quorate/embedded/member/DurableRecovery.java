@@ -18,7 +18,6 @@ import io.quorate.embedded.zab.Roster;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -169,18 +168,17 @@ class DurableRecovery {
         return state;
     }
 
-    /** Returns the content of a snapshot, or nothing if it is not kept any more. */
-    Optional<List<byte[]>> content(MemberStorage storage, LogPoint point) throws IOException {
+    /** Returns a part of a snapshot, or nothing if it is not kept any more. */
+    Optional<MemberStore.SnapshotPart> part(MemberStorage storage, LogPoint point, long position, long maxBytes)
+            throws IOException {
         Optional<Snapshot> kept = storage.snapshots().stream()
                 .filter(snapshot -> snapshot.point().equals(point))
                 .findFirst();
         if (kept.isEmpty()) {
             return Optional.empty();
         }
-        List<byte[]> content = new ArrayList<>();
         try (SnapshotReader reader = storage.open(kept.get())) {
-            SnapshotChunks.readAll(reader, content::add);
-            return Optional.of(content);
+            return Optional.of(SnapshotChunks.readPart(reader, position, maxBytes));
         } catch (NoSuchFileException e) {
             return Optional.empty();
         }

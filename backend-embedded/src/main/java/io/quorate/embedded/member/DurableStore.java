@@ -3,6 +3,7 @@ package io.quorate.embedded.member;
 import static io.quorate.spi.internal.Printable.printable;
 
 import io.quorate.embedded.log.DiskFullException;
+import io.quorate.embedded.log.FreeSpace;
 import io.quorate.embedded.log.MemberStorage;
 import io.quorate.embedded.log.Snapshot;
 import io.quorate.embedded.log.SnapshotWriter;
@@ -44,13 +45,30 @@ final class DurableStore implements MemberStore {
     }
 
     /** A task that the store repeats later if the disk is full. */
-    private interface Storing extends Task {}
+    private interface Storing extends Task {
+
+        /** Returns the size of the data that it writes. */
+        long bytes();
+    }
+
+    private record Install(long bytes, Task task) implements Storing {
+
+        @Override
+        public void run() throws IOException {
+            task.run();
+        }
+    }
 
     /** Appends have a type of their own, because several share one fsync. */
     private record Append(long generation, List<LogRecord> records) implements Storing {
 
         long lastIndex() {
             return records.get(records.size() - 1).index();
+        }
+
+        @Override
+        public long bytes() {
+            return records.stream().mapToLong(record -> record.payload().length).sum();
         }
 
         @Override
@@ -80,6 +98,7 @@ final class DurableStore implements MemberStore {
 
     private final DurableRecovery recovery;
     private final DiskWatch watch;
+    private final Retention retention;
     private final Runner runner;
     private final LinkedBlockingQueue<Task> tasks = new LinkedBlockingQueue<>();
     private @Nullable Listener listener;
@@ -106,6 +125,7 @@ final class DurableStore implements MemberStore {
     DurableStore(DurableRecovery recovery, DiskWatch watch, Runner runner) {
         this.recovery = recovery;
         this.watch = watch;
+        this.retention = new Retention(watch);
         this.runner = runner;
     }
 
@@ -168,7 +188,7 @@ final class DurableStore implements MemberStore {
 
     @Override
     public void install(long generation, Received snapshot) {
-        Storing installation = () -> {
+        Task installation = () -> {
             discardOwn();
             LogPoint point = snapshot.point();
             SnapshotWriter writer =
@@ -178,7 +198,8 @@ final class DurableStore implements MemberStore {
             outline.installed(point, recovery.complete(snapshot.roster()));
             listener().completed(new StorageCompletion.SnapshotInstalled(generation, point));
         };
-        offer(installation);
+        offer(new Install(
+                snapshot.content().stream().mapToLong(chunk -> chunk.length).sum(), installation));
     }
 
     /** Finishes a snapshot, or gives it up and holds no file open for it. */
@@ -193,8 +214,8 @@ final class DurableStore implements MemberStore {
     }
 
     @Override
-    public void readSnapshot(LogPoint point, Consumer<Optional<List<byte[]>>> reader) {
-        offer(() -> reader.accept(recovery.content(storage(), point)));
+    public void readSnapshot(LogPoint point, long position, long maxBytes, Consumer<Optional<SnapshotPart>> reader) {
+        offer(() -> reader.accept(recovery.part(storage(), point, position, maxBytes)));
     }
 
     @Override
@@ -204,6 +225,16 @@ final class DurableStore implements MemberStore {
             boolean isKept = from >= file.firstIndex() && to <= file.durable().index();
             reader.accept(isKept ? Optional.of(file.read(from, to, maxBytes)) : Optional.empty());
         });
+    }
+
+    @Override
+    public void retainFrom(long index) {
+        retention.neededFrom = index;
+    }
+
+    @Override
+    public long snapshotWantedAt() {
+        return retention.snapshotWantedAt();
     }
 
     @Override
@@ -321,7 +352,7 @@ final class DurableStore implements MemberStore {
         try {
             runner.beside(() -> {
                 open.verifyKept();
-                offer(() -> open.purge(outline.base().index()));
+                offer(() -> retention.purge(open, outline));
             });
         } catch (OutOfMemoryError e) {
             log.warn("member {} keeps superfluous files until its next snapshot: {}", recovery.member, e.getMessage());
@@ -365,8 +396,8 @@ final class DurableStore implements MemberStore {
         }
         tell();
         try {
-            if (storage != null && !failed) {
-                watch.measureSpace(storage);
+            if (storage != null && !failed && watch.measureSpace(storage)) {
+                retention.review(storage, outline, listener()::completed);
             }
             if (!failed && (!waiting || mayTryAgain())) {
                 performTaken();
@@ -421,8 +452,10 @@ final class DurableStore implements MemberStore {
         return waiting && !closed;
     }
 
+    /** Returns whether the waiting task fits. It may use the reserve, because deletions may wait behind it. */
     private boolean mayTryAgain() {
-        if (watch.health().space().isLow()) {
+        FreeSpace space = watch.health().space();
+        if (space.isLow() && taken.peek() instanceof Storing task && !space.fits(task.bytes())) {
             return false;
         }
         watch.begin();

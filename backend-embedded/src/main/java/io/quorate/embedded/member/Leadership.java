@@ -17,10 +17,12 @@ import io.quorate.embedded.zab.ZabConfig;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -190,6 +192,28 @@ final class Leadership {
         } else {
             requestBytes += weight;
             requests.add(new Incoming(connection, 0, operation, weight));
+        }
+    }
+
+    /**
+     * Disconnects the members with the most waiting requests until the rest is within the limit. Releases, refusals and changes of members
+     * take no part of {@link #maxBytes}. The members repeat their requests when they have joined again.
+     */
+    private void limitWaiting() {
+        while (requests.size() + changes.size() > member.settings.heap().waitingRequests()) {
+            Map<Long, Integer> counts = new TreeMap<>();
+            requests.forEach(incoming -> counts.merge(incoming.connection(), 1, Integer::sum));
+            changes.forEach(change -> counts.merge(change.connection(), 1, Integer::sum));
+            counts.remove(0L);
+            if (counts.isEmpty()) {
+                return;
+            }
+            long most = Collections.max(counts.entrySet(), Map.Entry.comparingByValue())
+                    .getKey();
+            requests.removeIf(incoming -> incoming.connection() == most);
+            changes.removeIf(change -> change.connection() == most);
+            requestBytes = requests.stream().mapToLong(Incoming::weight).sum();
+            member.disconnect(most, "too many of its requests wait");
         }
     }
 
@@ -450,6 +474,7 @@ final class Leadership {
     /** Ends silent sessions, and removes empty containers and expired nodes. */
     void tick() {
         audit.tick();
+        limitWaiting();
         if (!takesWrites()) {
             return;
         }

@@ -6,16 +6,13 @@ import io.quorate.embedded.zab.Event;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The open connections of a member, with the messages that wait for {@link Transfers}, and the content of received snapshots that the
- * protocol has not asked for yet. Confined to the member's thread.
+ * The open connections of a member, with the messages that wait for {@link Transfers}. Confined to the member's thread.
  */
 final class Links {
 
@@ -24,6 +21,9 @@ final class Links {
 
     /** How many arrivals are passed on before the member does its other work. */
     private static final int MAX_AT_ONCE = 4096;
+
+    /** The estimated heap of a message without its content. */
+    private static final int MESSAGE_BYTES = 64;
 
     /** A place among the messages of a connection. Later messages wait until it is complete. */
     final class Place {
@@ -50,12 +50,12 @@ final class Links {
     private static final class HeldBack {
         final ArrayDeque<Place> places = new ArrayDeque<>();
         long bytes;
+        long messages;
     }
 
     private final Transport transport;
     private final Map<Integer, Long> open = new HashMap<>();
     private final Map<Long, HeldBack> heldBack = new TreeMap<>();
-    private final Map<Long, List<byte[]>> receivedSnapshots = new HashMap<>();
 
     Links(Transport transport) {
         this.transport = transport;
@@ -78,6 +78,7 @@ final class Links {
             if (arrival instanceof Transport.Arrival.Received received
                     && received.message() instanceof PeerMessage.Protocol message) {
                 protocol.add(new Event.Received(received.member(), received.connection(), message.message()));
+                protocol.receiver.onMessage(received.connection(), message);
             } else {
                 // Earlier messages of a lost connection, such as the content of a snapshot, still belong to it.
                 boolean unused = protocol.stepAll();
@@ -89,8 +90,10 @@ final class Links {
 
     private void take(Transport.Arrival arrival, Protocol protocol, Serving serving) {
         if (arrival instanceof Transport.Arrival.Received received) {
-            if (received.message() instanceof PeerMessage.SnapshotContent content) {
-                receivedSnapshots.put(received.connection(), content.chunks());
+            if (received.message() instanceof PeerMessage.SnapshotChunk chunk) {
+                protocol.receiver.onChunk(received.connection(), chunk.bytes());
+            } else if (received.message() instanceof PeerMessage.SnapshotEnd) {
+                protocol.receiver.onEnd(received.connection());
             } else {
                 serving.receive(received.connection(), received.message());
             }
@@ -100,7 +103,7 @@ final class Links {
             serving.introduceMembers(up.connection());
         } else if (arrival instanceof Transport.Arrival.Disconnected down) {
             open.remove(down.member(), down.connection());
-            forget(down.connection());
+            heldBack.remove(down.connection());
             protocol.add(new Event.ConnectionDown(down.member(), down.connection()));
         }
     }
@@ -138,6 +141,7 @@ final class Links {
             return;
         }
         held.bytes += message.weight();
+        held.messages++;
         if (!held.places.getLast().isComplete) {
             reserve(connection).complete();
         }
@@ -177,25 +181,21 @@ final class Links {
         return heldBack.containsKey(connection);
     }
 
-    List<Long> heldBackConnections() {
-        return List.copyOf(heldBack.keySet());
-    }
-
     /** Returns the size of the messages that wait behind the reserved places of a connection. */
     long heldBackBytes(long connection) {
         HeldBack held = heldBack.get(connection);
         return held == null ? 0 : held.bytes;
     }
 
+    /** Returns the heap of those messages without their records, which all connections share. */
+    long heldBackOverhead(long connection) {
+        HeldBack held = heldBack.get(connection);
+        return held == null ? 0 : held.messages * MESSAGE_BYTES;
+    }
+
     /** Returns the size of the messages that the transport has taken and not sent yet. */
     long queuedBytes(long connection) {
         return transport.queuedBytes(connection);
-    }
-
-    /** Returns the content that arrived last on a connection, and forgets it. */
-    @Nullable
-    List<byte[]> takeSnapshot(long connection) {
-        return receivedSnapshots.remove(connection);
     }
 
     void sendToAll(PeerMessage message) {
@@ -209,12 +209,7 @@ final class Links {
     /** Closes a connection after sending the messages on it. */
     void close(long connection) {
         open.values().remove(connection);
-        forget(connection);
-        transport.close(connection);
-    }
-
-    private void forget(long connection) {
         heldBack.remove(connection);
-        receivedSnapshots.remove(connection);
+        transport.close(connection);
     }
 }

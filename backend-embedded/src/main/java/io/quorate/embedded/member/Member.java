@@ -113,7 +113,7 @@ public final class Member {
     public List<String> alerts() {
         List<Optional<String>> causes = life == Life.HALTED
                 ? List.of(damage)
-                : List.of(damage, exclusion, lostVote(), disk.alert(), heap.alert());
+                : List.of(damage, exclusion, lostVote(), disk.alert(), heap.alert(), protocol.receiver.alert());
         return causes.stream().flatMap(Optional::stream).toList();
     }
 
@@ -297,6 +297,7 @@ public final class Member {
         try {
             boolean worked = inbox.drain();
             worked |= life != Life.CLOSING && links.receive(protocol, serving);
+            protocol.transfers.proceed();
             worked |= protocol.stepAll();
             if (worked) {
                 disk.limitBacklog();
@@ -430,7 +431,7 @@ public final class Member {
                 log.info("member {} has everything that it had lost, and votes", id());
             }
             voter = persisted.promise().voter();
-        } else if (event instanceof Event.SnapshotTaken taken && !snapshots.stored(taken.base())) {
+        } else if (event instanceof Event.SnapshotTaken taken && !snapshots.taken(taken)) {
             return;
         }
         protocol.add(event);
@@ -454,6 +455,24 @@ public final class Member {
         if (!connected().isEmpty()) {
             log.warn("member {} left the quorum: {}", id(), reason);
             connected().forEach(other -> protocol.disconnect(links.to(other)));
+        }
+    }
+
+    /** Stands aside or returns, after one of the reasons for that has changed. */
+    void reviewStandingAside() {
+        add(new Event.StandAside(disk.standsAside() || protocol.receiver.isPausing()));
+    }
+
+    /** Closes a connection, and notifies the protocol. */
+    void disconnect(long connection) {
+        protocol.disconnect(connection);
+    }
+
+    /** Does the same, and logs the reason. */
+    void disconnect(long connection, String reason) {
+        if (links.memberAt(connection) != 0) {
+            log.warn("member {} closed the connection to member {}: {}", id(), links.memberAt(connection), reason);
+            disconnect(connection);
         }
     }
 

@@ -37,6 +37,13 @@ public interface MemberStore {
      */
     record Received(LogPoint point, long digest, Roster roster, List<byte[]> content) {}
 
+    /**
+     * Consecutive chunks of a snapshot.
+     *
+     * @param next the position of the next part
+     */
+    record SnapshotPart(List<byte[]> chunks, long next, boolean isLast) {}
+
     /** Receives what becomes of the operations, on any thread. */
     interface Listener {
 
@@ -90,8 +97,13 @@ public interface MemberStore {
      */
     void keepSnapshot(LogPoint point, long digest, long baseIndex, List<byte[]> lastPart);
 
-    /** Reads a snapshot, or finds that it is not kept any more; {@code reader} runs on any thread. */
-    void readSnapshot(LogPoint point, Consumer<Optional<List<byte[]>>> reader);
+    /**
+     * Reads a part of a snapshot, or finds that it is not kept any more; {@code reader} runs on any thread.
+     *
+     * @param position 0, or {@link SnapshotPart#next} of the previous part
+     * @param maxBytes about how much it may read from a disk
+     */
+    void readSnapshot(LogPoint point, long position, long maxBytes, Consumer<Optional<SnapshotPart>> reader);
 
     /**
      * Reads the first records with indexes in {@code [from, to]}, or finds that it lacks some by now; {@code reader} runs on any thread.
@@ -99,6 +111,17 @@ public interface MemberStore {
      * @param maxBytes about how much it may read from a disk; the result has at least one record
      */
     void readRecords(long from, long to, long maxBytes, Consumer<Optional<List<LogRecord>>> reader);
+
+    /**
+     * Asks the store to keep the snapshots from an index on and the records after it, which are being sent, unless its disk space is low.
+     * {@link Long#MAX_VALUE} ends the request.
+     */
+    default void retainFrom(long index) {}
+
+    /** Returns the index from which a snapshot would free disk space that the store needs, or {@link Long#MAX_VALUE}; any thread, at once. */
+    default long snapshotWantedAt() {
+        return Long.MAX_VALUE;
+    }
 
     /** Returns how well the storage does; any thread, at once. */
     default StoreHealth health() {

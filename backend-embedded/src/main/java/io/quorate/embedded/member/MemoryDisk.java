@@ -109,12 +109,10 @@ final class MemoryDisk implements MemberStore {
     }
 
     @Override
-    public void readSnapshot(LogPoint point, Consumer<Optional<List<byte[]>>> reader) {
-        if (point.equals(snapshot)) {
-            reader.accept(Optional.of(content));
-        } else {
-            reader.accept(point.equals(previous) ? Optional.of(previousContent) : Optional.empty());
-        }
+    public void readSnapshot(LogPoint point, long position, long maxBytes, Consumer<Optional<SnapshotPart>> reader) {
+        // The chunks are in the heap anyway, and all receivers share them.
+        List<byte[]> chunks = point.equals(snapshot) ? content : point.equals(previous) ? previousContent : null;
+        reader.accept(Optional.ofNullable(chunks).map(all -> new SnapshotPart(all, 0, true)));
     }
 
     @Override

@@ -49,6 +49,10 @@ final class Outline {
         rosterAtBase = roster;
     }
 
+    LogPoint snapshot() {
+        return snapshot;
+    }
+
     LogPoint base() {
         return base;
     }

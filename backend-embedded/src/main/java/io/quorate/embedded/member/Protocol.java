@@ -12,6 +12,7 @@ import io.quorate.embedded.zab.Message;
 import io.quorate.embedded.zab.Phase;
 import io.quorate.embedded.zab.RecordType;
 import io.quorate.embedded.zab.RoleName;
+import io.quorate.embedded.zab.StorageCompletion;
 import io.quorate.embedded.zab.ZabPeer;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -23,7 +24,7 @@ import org.slf4j.Logger;
  * Runs the protocol core of a member: collects its events, lets it handle them in steps, and carries out what a step asks for, such as
  * sending, storing and applying.
  */
-final class Protocol implements Effects {
+final class Protocol implements Effects, Transfers.Host {
 
     private static final int MAX_TOLD = 256;
 
@@ -32,7 +33,9 @@ final class Protocol implements Effects {
     private final Links links;
     private final MemberStore store;
     private final Replica replica;
-    private final Transfers transfers;
+    final Transfers transfers;
+    final SnapshotReceiver receiver;
+
     /** Protocol violations that were logged, one entry for each kind. Bounded. */
     private final Set<String> told = new HashSet<>();
 
@@ -53,7 +56,9 @@ final class Protocol implements Effects {
         this.links = links;
         this.store = store;
         this.replica = replica;
-        this.transfers = new Transfers(log, links, store, member.settings.heap(), inbox::add, this::disconnect);
+        this.transfers = new Transfers(
+                log, links, store, member.settings.heap(), member.settings.zab().syncTicks(), inbox::add, this);
+        this.receiver = new SnapshotReceiver(log, member, links);
         this.peer = new ZabPeer(member.settings.zab(), 0);
     }
 
@@ -73,13 +78,17 @@ final class Protocol implements Effects {
         return peer;
     }
 
-    /** Leaves an event for the next step. */
-    void add(Event event) {
+    @Override
+    public void add(Event event) {
+        if (event instanceof StorageCompletion.SnapshotInstalled || event instanceof StorageCompletion.Truncated) {
+            receiver.setHolding(false);
+        }
         events.add(event);
     }
 
     void tick() {
         transfers.tick();
+        receiver.tick();
         add(new Event.Tick());
     }
 
@@ -126,17 +135,21 @@ final class Protocol implements Effects {
 
     @Override
     public void sendSnapshot(long connection, long epoch, LogPoint point) {
-        log.info(
-                "member {} sends member {}, which lags too far, a snapshot at {} in epoch {}",
-                member.id(),
-                links.memberAt(connection),
-                point.index(),
-                epoch);
         transfers.sendSnapshot(connection, epoch, point);
     }
 
-    /** Closes a connection, if it is open, and leaves the core an event. */
-    void disconnect(long connection) {
+    @Override
+    public int id() {
+        return member.id();
+    }
+
+    @Override
+    public boolean isObserver(int other) {
+        return member.members().has(other, MemberList.Part.OBSERVER);
+    }
+
+    @Override
+    public void disconnect(long connection) {
         int other = links.memberAt(connection);
         if (other != 0) {
             links.close(connection);
@@ -186,15 +199,17 @@ final class Protocol implements Effects {
     public void truncate(long generation, long lastIndex) {
         log.info("member {} drops what was not committed behind index {}", member.id(), lastIndex);
         replica.tail().truncate(lastIndex);
+        receiver.setHolding(true);
         store.truncate(generation, lastIndex);
     }
 
     @Override
     public void installSnapshot(long generation, LogPoint point) {
-        List<byte[]> content = links.takeSnapshot(links.to(peer.leader()));
+        List<byte[]> content = receiver.take(links.to(peer.leader()));
         if (content == null) {
             throw new IllegalStateException("no content arrived for the snapshot at " + point);
         }
+        receiver.setHolding(true);
         StateMachine state = replica.install(point, content);
         member.learn(state.roster().members());
         store.install(generation, new MemberStore.Received(point, state.digest(), state.roster(), content));
@@ -230,6 +245,9 @@ final class Protocol implements Effects {
     @Override
     public void roleChanged(RoleName role, Phase phase, long epoch, int leader) {
         roleChanged = true;
+        if (role == RoleName.LOOKING) {
+            receiver.setHolding(false);
+        }
         long end = replica.tail().end();
         if (phase == Phase.BROADCAST) {
             established = epoch;

@@ -5,6 +5,8 @@ import io.quorate.embedded.log.SnapshotWriter;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,21 @@ final class SnapshotChunks {
         for (byte[] chunk = read(reader); chunk != null; chunk = read(reader)) {
             receiver.accept(chunk);
         }
+    }
+
+    /** Reads the chunks from a position in the content on, until they have {@code maxBytes} or the content ends. */
+    static MemberStore.SnapshotPart readPart(SnapshotReader reader, long position, long maxBytes) throws IOException {
+        reader.seek(position);
+        List<byte[]> chunks = new ArrayList<>();
+        long next = position;
+        for (byte[] chunk = read(reader); chunk != null; chunk = read(reader)) {
+            chunks.add(chunk);
+            next += Integer.BYTES + chunk.length;
+            if (next - position >= maxBytes) {
+                return new MemberStore.SnapshotPart(chunks, next, reader.read() < 0);
+            }
+        }
+        return new MemberStore.SnapshotPart(chunks, next, true);
     }
 
     /** Returns the next chunk, or {@code null} at the end. */

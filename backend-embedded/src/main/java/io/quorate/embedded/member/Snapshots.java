@@ -1,7 +1,9 @@
 package io.quorate.embedded.member;
 
+import io.quorate.embedded.log.FreeSpace;
 import io.quorate.embedded.tree.SnapshotWriter;
 import io.quorate.embedded.tree.StateMachine;
+import io.quorate.embedded.zab.Event;
 import io.quorate.embedded.zab.LogPoint;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,8 +41,17 @@ final class Snapshots {
     /** How long to wait after the storage could not keep one. */
     private static final int PAUSE_TICKS = 600;
 
-    /** The state that a snapshot holds, and how many bytes had been appended to the log when it began. */
-    private record Start(LogPoint point, long digest, long appendedBytes) {}
+    /** How many times faster the pause passes while the disk space is low, which only a snapshot may end. */
+    private static final int LOW_SPACE_HASTE = 10;
+
+    /** About how many bytes less a node takes in a snapshot than in the heap. */
+    private static final int NODE_OBJECT_BYTES = 150;
+
+    /** While the space is low, a snapshot is due when deletions have freed one part in so many of the reserve. */
+    private static final int PARTS_OF_RESERVE = 32;
+
+    /** The state that a snapshot holds with its size, and how many bytes had been appended to the log when it began. */
+    private record Start(LogPoint point, long digest, long stateBytes, long appendedBytes) {}
 
     private final Replica replica;
     private final MemberStore store;
@@ -49,7 +60,7 @@ final class Snapshots {
     private final long maxLogBytes;
     private @Nullable SnapshotWriter writer;
     private final List<byte[]> chunks = new ArrayList<>();
-    private Start present = new Start(LogPoint.GENESIS, 0, 0);
+    private Start present = new Start(LogPoint.GENESIS, 0, 0, 0);
     private Start last = present;
     private long logBase;
 
@@ -61,6 +72,10 @@ final class Snapshots {
 
     private int pause;
 
+    // The reports of the store at the last tick.
+    private FreeSpace space = StoreHealth.GOOD.space();
+    private long wantedAt = Long.MAX_VALUE;
+
     Snapshots(Replica replica, MemberStore store, MemberSettings settings) {
         this.replica = replica;
         this.store = store;
@@ -71,7 +86,7 @@ final class Snapshots {
 
     /** Continues from a snapshot that was recovered or received and begins the log. A snapshot that is being written is dropped. */
     void restartFrom(LogPoint snapshot) {
-        last = new Start(snapshot, 0, 0);
+        last = new Start(snapshot, 0, replica.state().totalBytes(), 0);
         logBase = snapshot.index();
         replaced = storing;
         drop();
@@ -135,12 +150,12 @@ final class Snapshots {
     }
 
     private boolean begin() {
-        if (pause > 0 || !isDue()) {
+        if (pause > 0 || !isDue() || !fits()) {
             return false;
         }
         StateMachine state = replica.state();
         LogTail tail = replica.tail();
-        present = new Start(tail.base(), state.digest(), tail.appendedBytes());
+        present = new Start(tail.base(), state.digest(), state.totalBytes(), tail.appendedBytes());
         writer = state.beginSnapshot();
         return true;
     }
@@ -154,7 +169,23 @@ final class Snapshots {
         return records > 0
                 && ((records >= afterRecords && records + afterRecords >= state.nodes())
                         || (bytes >= afterBytes && bytes >= state.totalBytes() / STATE_PER_LOG_BYTES)
-                        || heapOf(records, bytes) >= maxLogBytes);
+                        || heapOf(records, bytes) >= maxLogBytes
+                        || freesSpace(state));
+    }
+
+    /** Returns whether a snapshot would replace segments whose space the store needs, or a snapshot of a much larger state. */
+    private boolean freesSpace(StateMachine state) {
+        long deleted = last.stateBytes() - state.totalBytes();
+        return (last.point().index() < wantedAt && state.appliedIndex() >= wantedAt)
+                || (space.isLow() && deleted > space.reserveBytes() / PARTS_OF_RESERVE)
+                // A member with a small heap or disk may be waiting for the smaller snapshot.
+                || deleted > Math.max(PART_BYTES, state.totalBytes());
+    }
+
+    /** Returns whether the disk probably has room. A snapshot that fills it would stop the log for a moment, and free nothing. */
+    private boolean fits() {
+        StateMachine state = replica.state();
+        return state.totalBytes() - (long) NODE_OBJECT_BYTES * state.nodes() < space.freeBytes();
     }
 
     private void store() {
@@ -168,13 +199,31 @@ final class Snapshots {
     }
 
     void tick() {
-        pause = Math.max(0, pause - 1);
+        space = store.health().space();
+        wantedAt = store.snapshotWantedAt();
+        pause = Math.max(0, pause - (space.isLow() ? LOW_SPACE_HASTE : 1));
     }
 
     /** Continues after the store has written a part. */
     void partWritten() {
         storing = false;
         replaced = false;
+    }
+
+    /**
+     * Notes a new snapshot of the store, or that the store has dropped the rest of the log before the last one.
+     *
+     * @return false if a received snapshot has replaced the log in the meantime
+     */
+    boolean taken(Event.SnapshotTaken taken) {
+        if (storing && taken.snapshot().equals(present.point())) {
+            return stored(taken.base());
+        }
+        boolean isCurrent = taken.snapshot().equals(last.point()) && !replica.isInstalling();
+        if (isCurrent) {
+            logBase = taken.base().index();
+        }
+        return isCurrent;
     }
 
     /**

@@ -23,7 +23,8 @@
  * <ul>
  *   <li>{@code Inbox} takes events from other threads. No other class here is touched by them.
  *   <li>{@code Links} holds the connections, and receives what arrives on them.
- *   <li>{@code Protocol} steps the core and carries out its effects, with {@code Transfers} for members that lag.
+ *   <li>{@code Protocol} steps the core and carries out its effects, with {@code Transfers} for members that lag, and
+ *       {@code SnapshotReceiver} if this one does.
  *       {@code Replica} holds the state, and {@code Snapshots} saves it.
  *   <li>{@code Serving} serves the sessions of this member and, at the leader, uses {@code Leadership} for all members. Both forget everything when
  *       the epoch ends.

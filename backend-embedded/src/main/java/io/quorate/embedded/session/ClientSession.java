@@ -15,6 +15,9 @@ import io.quorate.SessionClosedException;
 import io.quorate.SessionExpiredException;
 import io.quorate.SessionId;
 import io.quorate.Subscription;
+import io.quorate.TooLargeException;
+import io.quorate.embedded.tree.Limit;
+import io.quorate.embedded.tree.TreeLimits;
 import io.quorate.spi.Capabilities;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
@@ -45,6 +48,9 @@ import org.slf4j.Logger;
 public final class ClientSession implements Session {
 
     private static final Logger log = EscapingLogger.of(ClientSession.class);
+
+    /** No larger commit fits into a transaction. It is not sent, because the leader may have no heap to receive it. */
+    private static final long MAX_REQUEST_BYTES = 2L * TreeLimits.HARD_TXN_BYTES;
 
     /** A key of so few characters has less segments and bytes than it may, so that a ticket can be below it. */
     private static final int ALWAYS_HAS_ROOM = 2 * Key.MAX_DEPTH - 2;
@@ -146,7 +152,12 @@ public final class ClientSession implements Session {
     @Override
     public CompletableFuture<CommitResult> commit(Commit commit) {
         capabilities().check(commit);
-        return submit(new Operation.Committing(commit, namespace.absolute(commit)));
+        Operation.Committing operation = new Operation.Committing(commit, namespace.absolute(commit));
+        if (operation.bytes > MAX_REQUEST_BYTES) {
+            return CompletableFuture.failedFuture(
+                    new TooLargeException(Limit.TXN_BYTES.what(), TreeLimits.HARD_TXN_BYTES, operation.bytes));
+        }
+        return submit(operation);
     }
 
     @Override

@@ -56,9 +56,6 @@ final class FrameFormat {
     /** The longest message: slightly more than all unanswered operations of a process. */
     static final int MAX_MESSAGE_BYTES = 96 << 20;
 
-    /** The largest snapshot in bytes. The state has a lower limit. */
-    static final long MAX_SNAPSHOT_BYTES = 2L << 30;
-
     // Types of frames. Those of the handshake are in Handshake, those of messages in PeerMessageCodec.
 
     /** A part of a message, but not the last one. */
@@ -66,7 +63,7 @@ final class FrameFormat {
 
     static final int KEEP_ALIVE = 2;
 
-    /** A part of a snapshot's content, before {@link PeerMessageCodec#SNAPSHOT_CONTENT}. */
+    /** A part of a snapshot's content, before {@link PeerMessageCodec#SNAPSHOT_END}. */
     static final int SNAPSHOT_CHUNK = 3;
 
     private FrameFormat() {}

@@ -40,6 +40,13 @@ final class LinkWriter {
 
     private final ArrayDeque<PeerMessage> outgoing = new ArrayDeque<>();
     private long outgoingWeight;
+
+    /** The part of {@link #outgoingWeight} that no other connection shares. */
+    private long ownWeight;
+
+    /** The weight of the message that a thread is writing. */
+    private long writingWeight;
+
     private long framesWhenOver;
     private long overSince;
     private boolean draining;
@@ -99,7 +106,7 @@ final class LinkWriter {
                 return false;
             }
             outgoing.add(message);
-            outgoingWeight += weight;
+            enter(message);
             if (!flushed || !isLittle(message)) {
                 wakeWriter();
             }
@@ -108,13 +115,12 @@ final class LinkWriter {
     }
 
     /**
-     * Returns the part of the limit that a message uses. Snapshots and very long proposals do not count. They are in
-     * memory anyway, there is only one for each connection, and the receiver could not get them otherwise. Later
-     * messages count.
+     * Returns the part of the limit that a message uses. A very long proposal does not count. It is in memory anyway,
+     * and the receiver could not get it otherwise. Later messages count.
      */
     private long bounded(PeerMessage message) {
         long weight = PeerMessageCodec.weight(message);
-        return message instanceof PeerMessage.SnapshotContent || weight > maxBytes ? 0 : weight;
+        return weight > maxBytes ? 0 : weight;
     }
 
     /**
@@ -186,8 +192,14 @@ final class LinkWriter {
         writer.flush();
     }
 
+    /** Returns the size of the messages that are queued or being written. */
     synchronized long pendingBytes() {
-        return outgoingWeight;
+        return outgoingWeight + writingWeight;
+    }
+
+    /** Returns the heap that the queue takes without the records and chunks in it, which other limits cover. */
+    synchronized long ownBytes() {
+        return ownWeight;
     }
 
     // ---- closing
@@ -203,12 +215,12 @@ final class LinkWriter {
     }
 
     /**
-     * Removes a snapshot that was not begun, and all later messages, which are useless without it. The connection ends
+     * Removes the chunks of a snapshot, and all later messages, which are useless without them. The connection ends
      * before them.
      */
     private void dropSnapshot() {
         long before = outgoing.stream()
-                .takeWhile(message -> !(message instanceof PeerMessage.SnapshotContent))
+                .takeWhile(message -> !(message instanceof PeerMessage.SnapshotChunk))
                 .count();
         while (outgoing.size() > before) {
             leave(outgoing.removeLast());
@@ -225,6 +237,8 @@ final class LinkWriter {
         draining = true;
         outgoing.clear();
         outgoingWeight = 0;
+        ownWeight = 0;
+        writingWeight = 0;
         wakeWriter();
     }
 
@@ -304,16 +318,30 @@ final class LinkWriter {
         if (next != null) {
             leave(next);
         }
+        writingWeight = next == null ? 0 : bounded(next);
         return next;
     }
 
     private synchronized void putBack(PeerMessage message) {
         outgoing.addFirst(message);
+        enter(message);
+        writingWeight = 0;
+    }
+
+    private void enter(PeerMessage message) {
         outgoingWeight += bounded(message);
+        ownWeight += unshared(message);
     }
 
     private void leave(PeerMessage message) {
         outgoingWeight -= bounded(message);
+        ownWeight -= unshared(message);
+    }
+
+    private static long unshared(PeerMessage message) {
+        boolean isReplicated = message instanceof PeerMessage.Protocol || message instanceof PeerMessage.SnapshotChunk;
+        // The window of the sessions limits their requests, and those go to one member only.
+        return isReplicated || message instanceof PeerMessage.ToLeader ? ProtocolCodec.WEIGHT : message.weight();
     }
 
     /** Returns a message that may overtake a snapshot, or {@code null}. */

@@ -1,39 +1,33 @@
 package io.quorate.embedded.transport;
 
 import io.quorate.embedded.transport.FrameException.Reason;
-import io.quorate.embedded.tree.BinaryInput;
 import io.quorate.embedded.tree.MalformedDataException;
-import io.quorate.embedded.zab.LogPoint;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads messages from a connection, and assembles them from their parts. It holds only received data, at most one
- * message and one snapshot. Only the connection's reading thread may use it.
+ * message. Only the connection's reading thread may use it.
  */
 final class MessageReader {
 
     private final FrameReader frames;
-    private final int maxMessageBytes;
-    private final long maxSnapshotBytes;
+    private final IncomingBudget budget;
     private ByteArrayOutputStream parts = new ByteArrayOutputStream(0);
-    private List<byte[]> chunks = new ArrayList<>();
+    private long partBytes;
+
+    // The number and the size of the chunks of the snapshot that is arriving.
+    private int chunks;
     private long chunkBytes;
+
     private volatile long framesRead;
     private volatile long framesReadThere;
 
-    MessageReader(FrameReader frames) {
-        this(frames, FrameFormat.MAX_MESSAGE_BYTES, FrameFormat.MAX_SNAPSHOT_BYTES);
-    }
-
-    MessageReader(FrameReader frames, int maxMessageBytes, long maxSnapshotBytes) {
+    MessageReader(FrameReader frames, IncomingBudget budget) {
         this.frames = frames;
-        this.maxMessageBytes = maxMessageBytes;
-        this.maxSnapshotBytes = maxSnapshotBytes;
+        this.budget = budget;
     }
 
     /**
@@ -89,16 +83,15 @@ final class MessageReader {
             append(frame.body());
             return null;
         } else if (type == FrameFormat.SNAPSHOT_CHUNK) {
-            takeChunk(frame.body());
-            return null;
+            return takeChunk(frame.body());
         } else if (!PeerMessageCodec.isKnown(type)) {
             throw new FrameException(Reason.UNKNOWN_TYPE, "no message has the type " + type);
         } else if (FrameFormat.isUrgent(type)) {
             return PeerMessageCodec.read(type, frame.epoch(), frame.body());
         }
         ByteBuffer body = complete(frame.body());
-        if (type == PeerMessageCodec.SNAPSHOT_CONTENT) {
-            return takeSnapshot(new BinaryInput(body));
+        if (type == PeerMessageCodec.SNAPSHOT_END) {
+            return checked((PeerMessage.SnapshotEnd) PeerMessageCodec.read(type, 0, body));
         } else if (chunkBytes > 0) {
             throw new FrameException(Reason.OUT_OF_PLACE, "a message of type " + type + " arrived inside a snapshot");
         }
@@ -106,9 +99,12 @@ final class MessageReader {
     }
 
     private void append(ByteBuffer part) throws FrameException {
-        if ((long) parts.size() + part.remaining() > maxMessageBytes) {
-            throw new FrameException(Reason.MESSAGE_TOO_LONG, "a message exceeds " + maxMessageBytes + " bytes");
+        if (!budget.takePart(partBytes, part.remaining())) {
+            throw new FrameException(
+                    Reason.MESSAGE_TOO_LONG,
+                    "the incomplete messages of all members exceed " + budget.maxPartialBytes() + " bytes");
         }
+        partBytes += part.remaining();
         parts.write(part.array(), part.arrayOffset() + part.position(), part.remaining());
     }
 
@@ -119,39 +115,39 @@ final class MessageReader {
         }
         append(last);
         byte[] whole = parts.toByteArray();
-        parts = new ByteArrayOutputStream(0);
+        dropParts();
         return ByteBuffer.wrap(whole);
     }
 
-    private void takeChunk(ByteBuffer last) throws FrameException {
+    /** Forgets an incomplete message. Call this when the connection has ended. */
+    void dropParts() {
+        budget.releaseParts(partBytes);
+        partBytes = 0;
+        parts = new ByteArrayOutputStream(0);
+    }
+
+    private PeerMessage takeChunk(ByteBuffer last) throws FrameException {
         ByteBuffer whole = complete(last);
         byte[] chunk = new byte[whole.remaining()];
         whole.get(chunk);
         if (chunk.length == 0) {
             throw new FrameException(Reason.MALFORMED, "an empty part of a snapshot");
         }
+        chunks++;
         chunkBytes += chunk.length;
-        if (chunkBytes > maxSnapshotBytes) {
-            throw new FrameException(Reason.MESSAGE_TOO_LONG, "a snapshot exceeds " + maxSnapshotBytes + " bytes");
-        }
-        chunks.add(chunk);
+        return new PeerMessage.SnapshotChunk(chunk);
     }
 
-    /** Reads the last frame of a snapshot, which must match its chunks. */
-    private PeerMessage takeSnapshot(BinaryInput end) throws FrameException {
-        LogPoint point = ProtocolCodec.readPoint(end);
-        int count = end.count(Integer.MAX_VALUE);
-        long bytes = end.index();
-        end.end();
-        if (count != chunks.size() || bytes != chunkBytes) {
+    /** Checks that the end of a snapshot matches its chunks. */
+    private PeerMessage checked(PeerMessage.SnapshotEnd end) throws FrameException {
+        if (end.chunks() != chunks || end.bytes() != chunkBytes) {
             throw new FrameException(
                     Reason.MALFORMED,
-                    "a snapshot of " + count + " chunks and " + bytes + " bytes arrived as " + chunks.size()
+                    "a snapshot of " + end.chunks() + " chunks and " + end.bytes() + " bytes arrived as " + chunks
                             + " chunks and " + chunkBytes + " bytes");
         }
-        PeerMessage content = new PeerMessage.SnapshotContent(point, chunks);
-        chunks = new ArrayList<>();
+        chunks = 0;
         chunkBytes = 0;
-        return content;
+        return end;
     }
 }

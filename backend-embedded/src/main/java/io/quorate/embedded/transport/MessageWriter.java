@@ -14,7 +14,8 @@ final class MessageWriter {
     /** The size above which a proposal is split. */
     private static final long PROPOSAL_BYTES = 1 << 20;
 
-    private static final int KEPT_BYTES = 1 << 20;
+    /** The largest buffer that a connection keeps while it has nothing to write. A leader may have dozens of connections. */
+    private static final int KEPT_BYTES = 128 << 10;
 
     private final FrameWriter frames;
     private final LongSupplier framesRead;
@@ -35,8 +36,8 @@ final class MessageWriter {
      * frame, and its meaning does not depend on the snapshot.
      */
     void write(PeerMessage message, Supplier<@Nullable PeerMessage> urgent) throws IOException {
-        if (message instanceof PeerMessage.SnapshotContent content) {
-            writeSnapshot(content, urgent);
+        if (message instanceof PeerMessage.SnapshotChunk chunk) {
+            writeChunk(chunk.bytes(), urgent);
         } else if (message instanceof PeerMessage.Protocol protocol
                 && protocol.message() instanceof Message.Propose proposal) {
             for (Message.Propose part : ProtocolCodec.split(proposal, PROPOSAL_BYTES)) {
@@ -47,19 +48,15 @@ final class MessageWriter {
         }
     }
 
-    private void writeSnapshot(PeerMessage.SnapshotContent content, Supplier<@Nullable PeerMessage> urgent)
-            throws IOException {
-        for (byte[] chunk : content.chunks()) {
-            int sent = 0;
-            while (chunk.length - sent > FrameFormat.PART_BYTES) {
-                writeFrame(FrameFormat.PART, 0, chunk, sent, FrameFormat.PART_BYTES);
-                sent += FrameFormat.PART_BYTES;
-                writeUrgent(urgent);
-            }
-            writeFrame(FrameFormat.SNAPSHOT_CHUNK, 0, chunk, sent, chunk.length - sent);
+    private void writeChunk(byte[] chunk, Supplier<@Nullable PeerMessage> urgent) throws IOException {
+        int sent = 0;
+        while (chunk.length - sent > FrameFormat.PART_BYTES) {
+            writeFrame(FrameFormat.PART, 0, chunk, sent, FrameFormat.PART_BYTES);
+            sent += FrameFormat.PART_BYTES;
             writeUrgent(urgent);
         }
-        writeWhole(content);
+        writeFrame(FrameFormat.SNAPSHOT_CHUNK, 0, chunk, sent, chunk.length - sent);
+        writeUrgent(urgent);
     }
 
     /** Returns the number of frames written, which grows while the receiver reads. Any thread may call this. */
@@ -97,10 +94,10 @@ final class MessageWriter {
      * Writes a message if it is short.
      *
      * @param limit the largest size in bytes, at most that of a frame
-     * @return its size, or -1 if it is longer or a snapshot, and was not written
+     * @return its size, or -1 if it is longer or a chunk of a snapshot, and was not written
      */
     int writeShort(PeerMessage message, int limit) throws IOException {
-        if (message instanceof PeerMessage.SnapshotContent) {
+        if (message instanceof PeerMessage.SnapshotChunk) {
             return -1;
         }
         buffer.clear();
@@ -123,9 +120,6 @@ final class MessageWriter {
             sent += FrameFormat.PART_BYTES;
         }
         writeFrame(envelope.type(), envelope.epoch(), buffer.array(), sent, size - sent);
-        if (buffer.array().length > KEPT_BYTES) {
-            buffer = new BinaryOutput(512);
-        }
     }
 
     void keepAlive() throws IOException {
@@ -135,5 +129,8 @@ final class MessageWriter {
 
     void flush() throws IOException {
         frames.flush();
+        if (buffer.array().length > KEPT_BYTES) {
+            buffer = new BinaryOutput(512);
+        }
     }
 }

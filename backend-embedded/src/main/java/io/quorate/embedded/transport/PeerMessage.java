@@ -36,16 +36,12 @@ public sealed interface PeerMessage {
     /** A message of the protocol. */
     record Protocol(Message message) implements PeerMessage {}
 
-    /**
-     * The content of a snapshot, before the protocol's message about it. Its chunks are shared, so do not modify them.
-     */
-    record SnapshotContent(LogPoint point, List<byte[]> chunks) implements PeerMessage {
+    /** The next piece of a snapshot's content. The array is shared, so do not modify it. */
+    @SuppressWarnings("ArrayRecordComponent") // Chunks are never compared.
+    record SnapshotChunk(byte[] bytes) implements PeerMessage {}
 
-        /** Copies the list. */
-        public SnapshotContent {
-            chunks = List.copyOf(chunks);
-        }
-    }
+    /** Follows the last chunk of a snapshot, with the number and the size of all chunks. The protocol's message about it is next. */
+    record SnapshotEnd(LogPoint point, int chunks, long bytes) implements PeerMessage {}
 
     /** A request to the leader. */
     sealed interface ToLeader extends PeerMessage {}

@@ -16,7 +16,7 @@ import java.util.List;
 /**
  * Encodes messages between members as a type, an epoch and a body. Every message has exactly one form.
  *
- * <p>For a snapshot, this only writes the number and the size of its chunks, which are sent before.
+ * <p>The chunks of a snapshot need no encoding: {@link MessageWriter} writes their bytes.
  */
 final class PeerMessageCodec {
 
@@ -29,7 +29,7 @@ final class PeerMessageCodec {
     static final int PONG = 29;
     static final int LAST_PROTOCOL = 34;
 
-    static final int SNAPSHOT_CONTENT = 48;
+    static final int SNAPSHOT_END = 48;
     static final int SUBMIT = 49;
     static final int CONTROL = 50;
     static final int ASK_ROUND = 51;
@@ -145,12 +145,11 @@ final class PeerMessageCodec {
             output.number(room.member());
             output.number(room.bytes());
             return STATE_ROOM;
-        } else if (message instanceof PeerMessage.SnapshotContent content) {
-            ProtocolCodec.writePoint(output, content.point());
-            output.number(content.chunks().size());
-            output.number(
-                    content.chunks().stream().mapToLong(chunk -> chunk.length).sum());
-            return SNAPSHOT_CONTENT;
+        } else if (message instanceof PeerMessage.SnapshotEnd end) {
+            ProtocolCodec.writePoint(output, end.point());
+            output.number(end.chunks());
+            output.number(end.bytes());
+            return SNAPSHOT_END;
         }
         return message instanceof PeerMessage.StandAside ? STAND_ASIDE : STORAGE_FULL;
     }
@@ -163,7 +162,7 @@ final class PeerMessageCodec {
     // ---- reading
 
     static boolean isKnown(int type) {
-        return (type >= NOTIFICATION && type <= LAST_PROTOCOL) || (type >= SNAPSHOT_CONTENT && type <= KNOWN_MEMBERS);
+        return (type >= NOTIFICATION && type <= LAST_PROTOCOL) || (type >= SNAPSHOT_END && type <= KNOWN_MEMBERS);
     }
 
     /** Reads a message that takes all remaining bytes of the body. */
@@ -186,6 +185,9 @@ final class PeerMessageCodec {
             throw new MalformedDataException("a message of type " + type + " must not have epoch " + epoch);
         }
         return switch (type) {
+            case SNAPSHOT_END ->
+                new PeerMessage.SnapshotEnd(
+                        ProtocolCodec.readPoint(input), input.count(Integer.MAX_VALUE), input.index());
             case SUBMIT -> new PeerMessage.Submit(readOperation(input));
             case CONTROL -> new PeerMessage.Control(input.positive(), readControl(input));
             case ASK_ROUND ->
@@ -266,8 +268,10 @@ final class PeerMessageCodec {
             return submit.operation().weight();
         } else if (message instanceof PeerMessage.Control control) {
             return control.request().weight();
-        } else if (message instanceof PeerMessage.SnapshotContent content) {
-            return content.chunks().stream().mapToLong(chunk -> chunk.length).sum();
+        } else if (message instanceof PeerMessage.SnapshotChunk chunk) {
+            return ProtocolCodec.WEIGHT + chunk.bytes().length;
+        } else if (message instanceof PeerMessage.RoundConfirmed confirmed) {
+            return ProtocolCodec.WEIGHT + 24L * confirmed.gone().size();
         } else if (message instanceof PeerMessage.AskRound ask) {
             return ProtocolCodec.WEIGHT + 24L * ask.sessions().size();
         }

@@ -29,7 +29,7 @@ final class TcpLink {
     private final MessageReader reader;
     final LinkWriter writer;
     private final long since;
-    private final long maxIncomingBytes;
+    private final IncomingBudget budget;
     private long incomingWeight;
     private boolean ended;
 
@@ -56,7 +56,8 @@ final class TcpLink {
         this.id = id;
         this.established = established;
         this.raw = raw;
-        this.reader = new MessageReader(established.reader());
+        this.budget = transport.incoming;
+        this.reader = new MessageReader(established.reader(), budget);
         this.writer = new LinkWriter(
                 "the connection of member " + settings.member() + " to member " + member(),
                 secured,
@@ -64,7 +65,6 @@ final class TcpLink {
                 reader,
                 settings,
                 this::closeSocket);
-        this.maxIncomingBytes = settings.maxIncomingBytes();
         this.since = settings.now();
     }
 
@@ -169,6 +169,7 @@ final class TcpLink {
     // ---- receiving
 
     private void readAll() {
+        budget.connectionOpened();
         try {
             while (true) {
                 PeerMessage message = reader.read();
@@ -190,6 +191,8 @@ final class TcpLink {
             log.error("member {} closed the connection to member {} after an error", settings.member(), member(), e);
         } finally {
             try {
+                budget.connectionEnded();
+                reader.dropParts();
                 abort();
                 help();
             } finally {
@@ -224,12 +227,12 @@ final class TcpLink {
     }
 
     private synchronized boolean isCrowded() {
-        return incomingWeight > maxIncomingBytes;
+        return incomingWeight > budget.waitingShare();
     }
 
     /** Waits until the member has processed enough messages. */
     private synchronized void awaitRoom() throws InterruptedException {
-        while (!ended && incomingWeight > maxIncomingBytes) {
+        while (!ended && incomingWeight > budget.waitingShare()) {
             wait();
         }
     }
@@ -237,7 +240,7 @@ final class TcpLink {
     /** Called when the member takes a message. */
     synchronized void taken(long weight) {
         incomingWeight -= weight;
-        if (incomingWeight <= maxIncomingBytes) {
+        if (incomingWeight <= budget.waitingShare()) {
             notifyAll();
         }
     }

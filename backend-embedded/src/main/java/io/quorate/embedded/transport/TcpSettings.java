@@ -62,6 +62,9 @@ public record TcpSettings(
     /** A connection stops reading when more bytes than this wait for the member. */
     private static final long MAX_INCOMING_BYTES = 16L << 20;
 
+    /** Even a small heap must have room for the longest proposal and the longest request. */
+    private static final long MIN_PARTIAL_BYTES = 12L << 20;
+
     /** The largest number of messages that wait for one receiver. */
     static final int MAX_OUTGOING_MESSAGES = 1 << 17;
 
@@ -83,8 +86,10 @@ public record TcpSettings(
         return Math.min(256L << 20, heapBytes / 8);
     }
 
-    long maxIncomingBytes() {
-        return Math.min(MAX_INCOMING_BYTES, maxOutgoingBytes());
+    /** Returns a new budget for the received data of all connections. */
+    IncomingBudget newIncomingBudget() {
+        long partialBytes = Math.max(MIN_PARTIAL_BYTES, Math.min(FrameFormat.MAX_MESSAGE_BYTES, heapBytes / 16));
+        return new IncomingBudget(Math.min(MAX_INCOMING_BYTES, maxOutgoingBytes()), partialBytes);
     }
 
     long now() {

@@ -30,6 +30,7 @@ final class TcpTransport implements Transport {
 
     private final TcpSettings settings;
     private final TcpNetwork network;
+    final IncomingBudget incoming;
     private final ConcurrentLinkedQueue<Waiting> arrivals = new ConcurrentLinkedQueue<>();
     private final Map<Long, TcpLink> byId = new ConcurrentHashMap<>();
 
@@ -56,6 +57,7 @@ final class TcpTransport implements Transport {
     TcpTransport(TcpSettings settings, TcpNetwork network) {
         this.settings = settings;
         this.network = network;
+        this.incoming = settings.newIncomingBudget();
     }
 
     // ---- called by the member
@@ -103,7 +105,13 @@ final class TcpTransport implements Transport {
     @Override
     public long queuedBytes(long connection) {
         TcpLink link = byId.get(connection);
-        return link == null ? 0 : link.writer.pendingBytes();
+        if (link != null) {
+            return link.writer.pendingBytes();
+        }
+        return unfinished.stream()
+                .filter(closed -> closed.id == connection)
+                .mapToLong(closed -> closed.writer.pendingBytes())
+                .sum();
     }
 
     @Override
@@ -143,6 +151,32 @@ final class TcpTransport implements Transport {
     public void reconnect() {
         // Other threads connect at their own pace. Only end closed connections whose last messages are not read.
         unfinished.forEach(TcpLink::abortIfStuck);
+        limitQueues();
+    }
+
+    /** Ends the connections with the longest queues until all queues together are within the limit of one. */
+    private void limitQueues() {
+        while (true) {
+            long total = 0;
+            long most = 0;
+            TcpLink longest = null;
+            for (TcpLink link : unfinished) {
+                long bytes = link.writer.ownBytes();
+                total += bytes;
+                if (bytes > most) {
+                    most = bytes;
+                    longest = link;
+                }
+            }
+            if (longest == null || total <= settings.maxSlowBytes()) {
+                return;
+            }
+            log.warn(
+                    "member {} closed the connection to member {}: too many messages wait for slow members",
+                    settings.member(),
+                    longest.member());
+            longest.abort();
+        }
     }
 
     @Override

@@ -46,7 +46,7 @@ public interface Transport {
     /** Sends all messages that wait since {@link #gather}. */
     default void flush() {}
 
-    /** Returns the size of the messages that wait to be written to a connection, without a snapshot. */
+    /** Returns the size of the messages that wait to be written to a connection, also if it is being closed. */
     default long queuedBytes(long connection) {
         return 0;
     }

@@ -1,5 +1,7 @@
 package io.quorate.embedded.zab;
 
+import java.util.Set;
+
 /** An input of {@link ZabPeer}. */
 public interface Event {
 
@@ -36,8 +38,24 @@ public interface Event {
     /** The next proposals need the newest format, see {@link ZabConfig#raisesFormatOnDemand}. */
     record NeedFormat() implements Event {}
 
-    /** If this member leads, it should hand over to its most recent follower. */
-    record HandOver() implements Event {}
+    /**
+     * If this member leads, it should hand over to its most recent follower.
+     *
+     * @param unsuited the ids of members that should not take over
+     */
+    record HandOver(Set<Integer> unsuited) implements Event {
+
+        /** Lets any voter take over. */
+        public HandOver() {
+            this(Set.of());
+        }
+    }
+
+    /**
+     * Another part of a snapshot or a history has left for a member, or a part of a snapshot has arrived from it. The timeout of the
+     * synchronization begins again.
+     */
+    record TransferProgress(int member) implements Event {}
 
     /**
      * The member stands aside, or stops doing so. While it stands aside, it does not follow an established leader. If

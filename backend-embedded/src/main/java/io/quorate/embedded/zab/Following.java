@@ -17,7 +17,12 @@ final class Following extends Role {
 
     private final int leader;
     private final DurableState state;
-    private final long enteredAt;
+
+    /** The tick at which the role began, or at which the last part of a snapshot or a history arrived. */
+    private long progressAt;
+
+    /** The tick of the last answer to a heartbeat. */
+    private long pongAt;
 
     private long epoch;
     private EpochPromise promise;
@@ -51,7 +56,8 @@ final class Following extends Role {
         this.state = state;
         this.durable = durable;
         this.promise = state.promise();
-        this.enteredAt = peer.now;
+        this.progressAt = peer.now;
+        this.pongAt = peer.now;
         this.end = state.history().end();
     }
 
@@ -87,9 +93,9 @@ final class Following extends Role {
 
     @Override
     void tick() {
-        boolean silent = peer.now - Math.max(peer.heardAt[leader], enteredAt) > peer.config.electionTicks();
+        boolean silent = peer.now - Math.max(peer.heardAt[leader], progressAt) > peer.config.electionTicks();
         boolean joins = phase != Phase.BROADCAST;
-        if (silent || (joins && peer.now - enteredAt > peer.config.syncTicks())) {
+        if (silent || (joins && peer.now - progressAt > peer.config.syncTicks())) {
             if (joins) {
                 peer.avoid(leader);
             }
@@ -298,6 +304,23 @@ final class Following extends Role {
         peer.out().installSnapshot(peer.generation, m.point());
     }
 
+    @Override
+    void onTransferProgress(int member) {
+        if (member != leader) {
+            return;
+        }
+        progressAt = peer.now;
+        // On a slow network, the leader's heartbeats wait behind the transfer. It must not take this member for silent.
+        if (peer.now - pongAt > peer.config.heartbeatTicks()) {
+            pong(epoch, 0);
+        }
+    }
+
+    private void pong(long ofEpoch, long round) {
+        pongAt = peer.now;
+        peer.send(leader, new Message.Pong(ofEpoch, round));
+    }
+
     private void releaseHeld() {
         ArrayDeque<Message> messages = Objects.requireNonNull(held);
         held = null;
@@ -333,6 +356,9 @@ final class Following extends Role {
         if (held != null) {
             held.add(m);
             return;
+        }
+        if (syncEnd < 0) {
+            onTransferProgress(sender);
         }
         for (LogRecord record : m.records()) {
             if (record.index() <= end.index()) {
@@ -411,7 +437,7 @@ final class Following extends Role {
 
     private void onPing(int sender, Message.Ping m) {
         if (isFromLeader(sender, m, m.epoch() == 0 ? epoch : m.epoch(), Phase.values())) {
-            peer.send(leader, new Message.Pong(m.epoch(), m.round()));
+            pong(m.epoch(), m.round());
         }
     }
 
@@ -439,7 +465,7 @@ final class Following extends Role {
             peer.applyThrough(end.index());
         }
         if (unansweredRound > 0) {
-            peer.send(leader, new Message.Pong(epoch, unansweredRound));
+            pong(epoch, unansweredRound);
             answeredRound = phase == Phase.BROADCAST ? unansweredRound : 0;
             unansweredRound = 0;
         }

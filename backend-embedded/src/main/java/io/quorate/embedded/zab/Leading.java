@@ -42,7 +42,6 @@ final class Leading extends Role {
     private final MemberChanges changes;
     private final QuorumRounds rounds;
 
-    private final long enteredAt;
     private final LogPoint electedWith;
 
     /** The newest epoch that this member had accepted before it was elected. */
@@ -60,9 +59,15 @@ final class Leading extends Role {
     /** The last index that this leader has acknowledged to a follower, which may have committed it since. */
     private long announcedDurable;
 
+    /** The tick at which the role began, or at which the last part of a transfer left for a voter. */
+    private long progressAt;
+
     private long heartbeatAt;
     private long quorumAt;
     private long handingOverSince = Long.MAX_VALUE;
+
+    /** The ids of the members that should not take over in the present hand-over. */
+    private Set<Integer> unsuited = Set.of();
 
     Leading(ZabPeer peer, DurableState state, StorageCompletion.DurableIndex durable) {
         super(peer, RoleName.LEADING, Phase.DISCOVERY);
@@ -70,7 +75,7 @@ final class Leading extends Role {
         this.log = new LeaderLog(peer, state, durable);
         this.changes = new MemberChanges(peer, learners, log);
         this.rounds = new QuorumRounds(peer, learners);
-        this.enteredAt = peer.now;
+        this.progressAt = peer.now;
         this.electedWith = log.end();
         this.acceptedEpoch = state.promise().epoch();
         this.maxUncommitted = peer.config.maxUncommitted();
@@ -158,7 +163,7 @@ final class Leading extends Role {
     private boolean mustStepDown() {
         long now = peer.now;
         if (phase != Phase.BROADCAST) {
-            return now - enteredAt > peer.config.syncTicks();
+            return now - progressAt > peer.config.syncTicks();
         }
         if (learners.areQuorum(peer.quorum(), Set.of())) {
             quorumAt = now;
@@ -352,6 +357,13 @@ final class Leading extends Role {
     }
 
     @Override
+    void onTransferProgress(int member) {
+        if (peer.quorum().includes(member)) {
+            progressAt = peer.now;
+        }
+    }
+
+    @Override
     void onSnapshotTaken(Event.SnapshotTaken e) {
         log.compacted(e);
     }
@@ -440,7 +452,7 @@ final class Leading extends Role {
         }
         // While clients write, no follower has all records. The hand-over waits until one does.
         if (leaves && mostRecentFollower(peer.commitIndex()) >= 0) {
-            handOver();
+            handOver(Set.of());
         } else {
             changes.request(e.ticket(), e.change());
         }
@@ -471,13 +483,14 @@ final class Leading extends Role {
     // Handing over.
 
     @Override
-    void handOver() {
+    void handOver(Set<Integer> without) {
         if (phase != Phase.BROADCAST) {
             peer.out().handedOver(0);
             peer.look(0);
             return;
         }
         handingOverSince = Math.min(handingOverSince, peer.now);
+        unsuited = without;
     }
 
     /**
@@ -498,6 +511,7 @@ final class Leading extends Role {
                 || !learners.mayBecomeQuorum()
                 || peer.now - handingOverSince > peer.config.electionTicks()) {
             handingOverSince = Long.MAX_VALUE;
+            unsuited = Set.of();
             peer.out().handedOver(0);
         }
     }
@@ -507,7 +521,9 @@ final class Leading extends Role {
         int follower = -1;
         for (Learner learner : learners.all()) {
             boolean holdsAll = learner.isActive() && learner.acknowledged >= index;
-            boolean mayLead = learner.voter && peer.quorum().includes(learner.member);
+            boolean mayLead = learner.voter
+                    && peer.quorum().includes(learner.member)
+                    && !unsuited.contains(ZabPeer.idOf(learner.member));
             follower = holdsAll && mayLead ? learner.member : follower;
         }
         return follower;

@@ -1,5 +1,7 @@
 package io.quorate.embedded.zab;
 
+import java.util.Set;
+
 /**
  * The behaviour of a member in one role.
  *
@@ -50,7 +52,9 @@ sealed class Role permits Looking, Following, Leading {
 
     void needFormat() {}
 
-    void handOver() {}
+    void handOver(Set<Integer> unsuited) {}
+
+    void onTransferProgress(int member) {}
 
     void onSnapshotTaken(Event.SnapshotTaken e) {}
 

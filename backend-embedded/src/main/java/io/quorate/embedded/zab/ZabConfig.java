@@ -11,7 +11,7 @@ import java.util.List;
  * another {@link MemberList}
  * @param heartbeatTicks the interval of a leader's heartbeats, and of repeated votes
  * @param electionTicks the time after which a follower leaves a silent leader, and a leader without a quorum steps down
- * @param syncTicks the time after which a role that has not reached broadcast ends
+ * @param syncTicks the time after which a role ends that has not reached broadcast and whose synchronization makes no progress
  * @param finalizeTicks the time that an elected candidate waits for a better one, unless all members agree; may be 0
  * @param stallTicks a leader steps down if its storage makes no progress for this time
  * @param maxUncommitted a leader refuses proposals while more records than this are uncommitted

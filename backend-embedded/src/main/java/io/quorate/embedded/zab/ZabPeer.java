@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * LOOKING    LEADING     a quorum votes for this member
  * LOOKING    FOLLOWING   a quorum votes for another member, or another member credibly says that it leads
  * FOLLOWING  LOOKING     the leader is silent, disconnected or hands over; it offers an old epoch or breaks the protocol;
- *                        the synchronization takes too long; this member stands aside
+ *                        the synchronization makes no progress; this member stands aside
  * LEADING    LOOKING     no contact with a quorum; a follower in the quorum is more recent; a member has accepted a later
  *                        epoch; no quorum follows in time; the storage does not respond; the leader has handed over
  * any        HALTED      the storage failed, or an invariant is violated
@@ -170,8 +170,10 @@ public final class ZabPeer {
             }
         } else if (event instanceof Event.NeedFormat) {
             role.needFormat();
-        } else if (event instanceof Event.HandOver) {
-            role.handOver();
+        } else if (event instanceof Event.HandOver e) {
+            role.handOver(e.unsuited());
+        } else if (event instanceof Event.TransferProgress e) {
+            role.onTransferProgress(known(e.member()));
         } else if (event instanceof Event.ChangeMembers e) {
             role.changeMembers(e);
         } else if (event instanceof Event.StorageFailed e) {

@@ -192,7 +192,7 @@ final class DurableStoreTest {
         StoreLife life = new StoreLife(disk);
         Error planted = new OutOfMemoryError("planted");
         life.store.open(life);
-        life.store.readSnapshot(LogPoint.GENESIS, content -> {
+        life.store.readSnapshot(LogPoint.GENESIS, 0, 1, content -> {
             throw planted;
         });
         life.work();

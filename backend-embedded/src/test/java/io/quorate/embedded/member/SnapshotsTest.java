@@ -133,7 +133,11 @@ class SnapshotsTest {
     private long digestInStore(long at) {
         List<byte[]> content = new ArrayList<>();
         LogPoint point = taken.get(taken.size() - 1).snapshot();
-        store.readSnapshot(point, found -> content.addAll(found.orElseThrow()));
+        store.readSnapshot(
+                point,
+                0,
+                Long.MAX_VALUE,
+                found -> content.addAll(found.orElseThrow().chunks()));
         assertThat(point.index()).isEqualTo(at);
         return Replica.load(content, point).digest();
     }

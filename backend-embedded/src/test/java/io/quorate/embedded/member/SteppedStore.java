@@ -242,8 +242,18 @@ public final class SteppedStore implements MemberStore {
     }
 
     @Override
-    public void readSnapshot(LogPoint point, Consumer<Optional<List<byte[]>>> reader) {
-        store.readSnapshot(point, content -> {
+    public void retainFrom(long index) {
+        store.retainFrom(index);
+    }
+
+    @Override
+    public long snapshotWantedAt() {
+        return store.snapshotWantedAt();
+    }
+
+    @Override
+    public void readSnapshot(LogPoint point, long position, long maxBytes, Consumer<Optional<SnapshotPart>> reader) {
+        store.readSnapshot(point, position, Math.min(maxBytes, PART_BYTES), content -> {
             if (!dead) {
                 reader.accept(content);
             }

@@ -469,7 +469,11 @@ final class StoreRun implements MemberStore.Listener, DurableStore.Runner {
         taking = null;
         Object[] written = content.toArray();
         store.readSnapshot(
-                kept, read -> read.ifPresent(chunks -> wrongContent |= !Arrays.deepEquals(chunks.toArray(), written)));
+                kept,
+                0,
+                Long.MAX_VALUE,
+                read -> read.ifPresent(
+                        part -> wrongContent |= !Arrays.deepEquals(part.chunks().toArray(), written)));
         if (kept.index() > snapshot.index()) {
             records = new ArrayList<>(records.subList((int) (kept.index() - snapshot.index()), records.size()));
             snapshot = kept;

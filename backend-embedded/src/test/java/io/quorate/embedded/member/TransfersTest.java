@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.embedded.transport.PeerMessage;
 import io.quorate.embedded.transport.Transport;
+import io.quorate.embedded.zab.Event;
 import io.quorate.embedded.zab.LogPoint;
 import io.quorate.embedded.zab.LogRecord;
 import io.quorate.embedded.zab.Message;
@@ -12,7 +13,9 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -27,26 +30,55 @@ class TransfersTest {
     private static final LogPoint SNAPSHOT = new LogPoint(1, 1, 1);
     private static final PeerMessage COMMIT = new PeerMessage.Protocol(new Message.Commit(1, 9));
 
-    /** A read that the store has not answered. A snapshot has no range. */
-    private record Read(long from, long maxBytes, Consumer<Optional<?>> reader) {}
+    private static final int TIMEOUT_TICKS = 40;
+
+    /** Members from this id on are observers. The connection to each has its id. */
+    private static final int FIRST_OBSERVER = 10;
+
+    /** A read that the store has not answered, from an index or a position. */
+    private record Read(boolean ofSnapshot, long from, long maxBytes, Consumer<Optional<?>> reader) {}
 
     private final ArrayDeque<Read> reads = new ArrayDeque<>();
     private final List<String> sent = new ArrayList<>();
+    private final Map<Long, Long> queued = new TreeMap<>();
     private final Links links = new Links(new Recorded());
     private final Transfers transfers =
-            new Transfers(NOPLogger.NOP_LOGGER, links, store(), HEAP, Runnable::run, links::close);
-    private long queuedBytes;
+            new Transfers(NOPLogger.NOP_LOGGER, links, store(), HEAP, TIMEOUT_TICKS, Runnable::run, new Host());
+    private long retained = Long.MAX_VALUE;
 
     @SuppressWarnings("unchecked")
     private MemberStore store() {
         return (MemberStore) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {MemberStore.class}, (store, method, arguments) -> {
-                    Consumer<Optional<?>> reader = (Consumer<Optional<?>>) arguments[arguments.length - 1];
+                    if (method.getName().equals("retainFrom")) {
+                        retained = (long) arguments[0];
+                        return null;
+                    }
+                    boolean ofSnapshot = method.getName().equals("readSnapshot");
+                    Consumer<Optional<?>> reader = (Consumer<Optional<?>>) arguments[3];
                     return reads.add(
-                            method.getName().equals("readRecords")
-                                    ? new Read((long) arguments[0], (long) arguments[2], reader)
-                                    : new Read(0, 0, reader));
+                            new Read(ofSnapshot, (long) arguments[ofSnapshot ? 1 : 0], (long) arguments[2], reader));
                 });
+    }
+
+    private final class Host implements Transfers.Host {
+        @Override
+        public int id() {
+            return 1;
+        }
+
+        @Override
+        public boolean isObserver(int member) {
+            return member >= FIRST_OBSERVER;
+        }
+
+        @Override
+        public void disconnect(long connection) {
+            links.close(connection);
+        }
+
+        @Override
+        public void add(Event event) {}
     }
 
     private final class Recorded implements Transport {
@@ -60,6 +92,7 @@ class TransfersTest {
 
         @Override
         public void send(long connection, PeerMessage message) {
+            queued.merge(connection, message.weight(), Long::sum);
             Object content = message instanceof PeerMessage.Protocol protocol ? protocol.message() : message;
             sent.add(
                     content instanceof Message.Propose propose
@@ -69,7 +102,7 @@ class TransfersTest {
 
         @Override
         public long queuedBytes(long connection) {
-            return queuedBytes;
+            return queued.getOrDefault(connection, 0L);
         }
 
         @Override
@@ -98,6 +131,37 @@ class TransfersTest {
         read.reader().accept(Optional.of(List.of(record(read.from(), 0), record(read.from() + 1, 0))));
     }
 
+    /** Answers the next read of a snapshot with as many bytes as it allows. */
+    private void readPart(boolean isLast) {
+        Read read = reads.remove();
+        assertThat(read.ofSnapshot()).isTrue();
+        List<byte[]> chunks = List.of(new byte[(int) read.maxBytes()]);
+        read.reader().accept(Optional.of(new MemberStore.SnapshotPart(chunks, read.from() + 1, isLast)));
+    }
+
+    /** Answers all reads of snapshots and histories that never end, while no connection writes anything. */
+    private void readUntilPaused() {
+        for (int parts = 0; !reads.isEmpty(); parts++) {
+            assertThat(reads).hasSize(1);
+            assertThat(parts).isLessThan(1_000);
+            if (reads.element().ofSnapshot()) {
+                readPart(false);
+            } else {
+                Read read = reads.remove();
+                read.reader().accept(Optional.of(List.of(record(read.from(), read.maxBytes()))));
+            }
+        }
+    }
+
+    private long allQueued() {
+        return queued.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    private void sendSnapshotTo(int member) {
+        links.opened(member, member);
+        transfers.sendSnapshot(member, 1, SNAPSHOT);
+    }
+
     private void propose(long bytes) {
         links.send(CONNECTION, new PeerMessage.Protocol(new Message.Propose(1, List.of(record(100, bytes)), 0, 0)));
     }
@@ -114,7 +178,7 @@ class TransfersTest {
 
         assertThat(sent).containsExactly("records from 2", "records from 4", "Commit", "Commit");
         assertThat(reads).isEmpty();
-        assertThat(links.heldBackConnections()).isEmpty();
+        assertThat(links.isHeldBack(CONNECTION)).isFalse();
     }
 
     @Test
@@ -125,32 +189,164 @@ class TransfersTest {
         links.send(CONNECTION, new PeerMessage.Protocol(new Message.Pong(1, 1)));
         assertThat(sent).containsExactly("Ping", "Pong");
 
-        reads.remove().reader().accept(Optional.of(List.of()));
+        readPart(true);
 
-        assertThat(sent).containsExactly("Ping", "Pong", "SnapshotContent", "Snapshot", "Commit");
+        assertThat(sent).containsExactly("Ping", "Pong", "SnapshotChunk", "SnapshotEnd", "Snapshot", "Commit");
     }
 
     @Test
-    void historyFollowsTheSnapshotEvenIfItIsReadFirst() {
+    void historyIsReadAfterTheLastPartOfTheSnapshot() {
         transfers.sendSnapshot(CONNECTION, 1, SNAPSHOT);
         transfers.sendHistory(CONNECTION, 1, 2, 3);
-        Read snapshot = reads.remove();
+
+        readPart(false);
+        assertThat(reads).extracting(Read::from).containsExactly(1L);
+        readPart(true);
+        readTwoRecords();
+
+        assertThat(sent).containsExactly("SnapshotChunk", "SnapshotChunk", "SnapshotEnd", "Snapshot", "records from 2");
+    }
+
+    @Test
+    void storeRetainsTheDataThatIsNotSentYet() {
+        transfers.sendSnapshot(CONNECTION, 1, SNAPSHOT);
+        transfers.sendHistory(CONNECTION, 1, 2, 5);
+        assertThat(retained).isEqualTo(1);
+
+        readPart(true);
+        readTwoRecords();
+        assertThat(retained).isEqualTo(3);
 
         readTwoRecords();
-        snapshot.reader().accept(Optional.of(List.of()));
+        assertThat(retained).isEqualTo(Long.MAX_VALUE);
+    }
 
-        assertThat(sent).containsExactly("SnapshotContent", "Snapshot", "records from 2");
+    @Test
+    void allReceiversAndAttemptsShareOneBudget() {
+        for (long attempt = 100; attempt < 400; attempt++) {
+            int member = 4 + (int) attempt % 59;
+            links.close(links.to(member));
+            links.opened(member, attempt);
+            if (attempt % 2 == 0) {
+                transfers.sendSnapshot(attempt, 1, SNAPSHOT);
+            }
+            transfers.sendHistory(attempt, 1, 2, Long.MAX_VALUE);
+            readUntilPaused();
+        }
+
+        assertThat(allQueued()).isBetween(HEAP.transferBytes() / 2, HEAP.transferBytes() + 2 * HEAP.batchBytes());
+    }
+
+    @Test
+    void attemptsDoNotPileUpAtAStalledDisk() {
+        for (int member = 4; member < 30; member++) {
+            sendSnapshotTo(member);
+            links.close(member);
+            transfers.tick();
+        }
+
+        assertThat(reads).hasSize(1);
+    }
+
+    @Test
+    void voterIsServedWhileObserversHoldTheirWholeShare() {
+        for (int member = FIRST_OBSERVER; member <= 63; member++) {
+            links.opened(member, member);
+            transfers.sendHistory(member, 1, 2, Long.MAX_VALUE);
+            readUntilPaused();
+        }
+        assertThat(allQueued()).isGreaterThanOrEqualTo(HEAP.transferBytes() / 2);
+
+        transfers.sendSnapshot(CONNECTION, 1, SNAPSHOT);
+        readPart(true);
+
+        assertThat(links.isHeldBack(CONNECTION)).isFalse();
+    }
+
+    @Test
+    void observersGetTheirSnapshotsOneAfterAnother() {
+        sendSnapshotTo(10);
+        sendSnapshotTo(11);
+        readUntilPaused();
+        assertThat(queued).containsOnlyKeys(10L);
+
+        queued.clear();
+        transfers.proceed();
+        readPart(true);
+        assertThat(reads).as("while the last part is in the queue").isEmpty();
+        queued.clear();
+        transfers.proceed();
+        readUntilPaused();
+
+        assertThat(links.isHeldBack(10)).isFalse();
+        assertThat(queued).containsOnlyKeys(11L);
+    }
+
+    @Test
+    void slowObserverDelaysOthersForOneTimeoutOnly() {
+        sendSnapshotTo(10);
+        sendSnapshotTo(11);
+        readUntilPaused();
+
+        for (int tick = 0; tick <= TIMEOUT_TICKS; tick++) {
+            assertThat(queued).containsOnlyKeys(10L);
+            queued.merge(10L, -1L, Long::sum);
+            transfers.tick();
+            readUntilPaused();
+        }
+
+        assertThat(queued).containsOnlyKeys(10L, 11L);
+        assertThat(sent).doesNotContain("closed");
+    }
+
+    @Test
+    void historyOfAnObserverDoesNotWaitForSnapshots() {
+        sendSnapshotTo(10);
+        readUntilPaused();
+        links.opened(11, 11);
+
+        transfers.sendHistory(11, 1, 2, 3);
+        readTwoRecords();
+
+        assertThat(links.isHeldBack(11)).isFalse();
+    }
+
+    @Test
+    void connectionEndsIfItsReceiverReadsNothing() {
+        sendSnapshotTo(10);
+        readUntilPaused();
+
+        for (int tick = 0; tick <= TIMEOUT_TICKS; tick++) {
+            assertThat(sent).doesNotContain("closed");
+            transfers.tick();
+        }
+
+        assertThat(sent).endsWith("closed");
+    }
+
+    @Test
+    void observersGiveWayIfTooManySmallMessagesWait() {
+        for (int member : new int[] {10, 11, 12, 4}) {
+            sendSnapshotTo(member);
+            for (long bytes = 0; bytes < HEAP.heldBackBytes() * 0.4; bytes += COMMIT.weight()) {
+                links.send(member, COMMIT);
+            }
+        }
+
+        transfers.tick();
+
+        assertThat(links.members()).containsExactly(2, 4, 10);
     }
 
     @Test
     void historyIsReadNoFasterThanTheConnectionTakesIt() {
         transfers.sendHistory(CONNECTION, 1, 2, 9);
-        queuedBytes = HEAP.queueBytes();
+        queued.put(CONNECTION, HEAP.queueBytes());
         readTwoRecords();
         transfers.tick();
         assertThat(reads).isEmpty();
 
-        queuedBytes = 0;
+        queued.clear();
         transfers.tick();
         transfers.tick();
 
@@ -190,9 +386,9 @@ class TransfersTest {
         transfers.sendHistory(CONNECTION, 1, 2, 9);
 
         reads.remove().reader().accept(Optional.empty());
+
         assertThat(sent).containsExactly("closed");
-        reads.remove().reader().accept(Optional.empty());
-        assertThat(sent).containsExactly("closed");
+        assertThat(reads).isEmpty();
     }
 
     @Test

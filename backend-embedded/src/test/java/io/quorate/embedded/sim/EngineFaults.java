@@ -275,7 +275,8 @@ final class EngineFaults {
         }
         if (random.chance(odds.spaceLow())) {
             world.count(node.isEstablishedLeader() ? Sometimes.SPACE_LOW_AT_LEADER : Sometimes.SPACE_LOW);
-            node.disk().fill(EngineWorld.RESERVE / 2);
+            // The smaller amount exhausts the reserve. It is too little for the first segment of a starting member.
+            node.disk().fill(EngineWorld.RESERVE / (node.hasPeer() && swarm.disks.chance(0.5) ? 10 : 2));
             timeline.after(random.between(20_000, 2_000_000), node.disk()::makeRoom);
         }
         if (random.chance(swarm.stall)) {

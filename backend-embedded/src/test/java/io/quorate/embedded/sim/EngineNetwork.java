@@ -248,7 +248,7 @@ final class EngineNetwork implements Links {
 
     private static boolean isContent(Transport.Arrival arrival) {
         return arrival instanceof Transport.Arrival.Received received
-                && received.message() instanceof PeerMessage.SnapshotContent;
+                && received.message() instanceof PeerMessage.SnapshotChunk;
     }
 
     private void arrive(Channel channel, Transport.Arrival arrival) {

@@ -73,8 +73,8 @@ enum SourceBug {
     SECOND_SNAPSHOT_IS_DELETED(
             Check.CRASHES_OF_A_BUSY_STORAGE,
             Source.SNAPSHOTS,
-            "deleteOlderThan(good.get(good.size() - keep).lastIndex());",
-            "deleteOlderThan(newestIndex());"),
+            "good.get(good.size() - required).lastIndex()",
+            "newestIndex()"),
     /** Records are reported before the fsync that covers them. */
     APPENDS_ARE_REPORTED_WITHOUT_FSYNC(
             Check.CRASHES_OF_A_BUSY_STORAGE, Source.QUEUE, "storage().log().sync(); watch.end();", "watch.end();"),

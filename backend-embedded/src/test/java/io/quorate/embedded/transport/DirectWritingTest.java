@@ -109,16 +109,16 @@ class DirectWritingTest {
 
     @Test
     void smallSnapshotArrivesCompletely() throws IOException {
-        LogPoint point = new LogPoint(1, 1, 1);
+        PeerMessage end = new PeerMessage.SnapshotEnd(new LogPoint(1, 1, 1), 1, 1);
         try (TcpPair pair = new TcpPair(SILENCE)) {
-            sendInOneGo(
-                    pair.one, pair.forth, readAt(1), new PeerMessage.SnapshotContent(point, List.of(new byte[] {7})));
+            sendInOneGo(pair.one, pair.forth, readAt(1), new PeerMessage.SnapshotChunk(new byte[] {7}), end);
 
             assertThat(pair.two.awaitMessage()).isEqualTo(readAt(1));
             assertThat(pair.two.awaitMessage())
                     .isInstanceOfSatisfying(
-                            PeerMessage.SnapshotContent.class,
-                            content -> assertThat(content.chunks()).containsExactly(new byte[] {7}));
+                            PeerMessage.SnapshotChunk.class,
+                            chunk -> assertThat(chunk.bytes()).containsExactly(7));
+            assertThat(pair.two.awaitMessage()).isEqualTo(end);
         }
     }
 

@@ -31,6 +31,7 @@ class MessageStreamTest {
     private final ByteArrayOutputStream wire = new ByteArrayOutputStream();
     private final FrameWriter frames = new FrameWriter(wire, SENDER);
     private final MessageWriter writer = new MessageWriter(frames, () -> 0);
+    private final IncomingBudget budget = new IncomingBudget(1 << 20, 3 << 20);
 
     private void send(PeerMessage message) throws IOException {
         writer.write(message, () -> null);
@@ -53,7 +54,7 @@ class MessageStreamTest {
     private MessageReader reader() {
         FrameReader reader = new FrameReader(new ByteArrayInputStream(wire.toByteArray()), CLUSTER);
         reader.expect(SENDER);
-        return new MessageReader(reader, 3 << 20, 4 << 20);
+        return new MessageReader(reader, budget);
     }
 
     private void assertRefused(FrameException.Reason reason) {
@@ -100,22 +101,25 @@ class MessageStreamTest {
     void snapshotArrivesUnchangedAndHeartbeatsOvertakeIt() throws IOException {
         List<byte[]> chunks = List.of(new byte[700_000], new byte[] {1}, new byte[256 << 10]);
         ArrayDeque<PeerMessage> urgent = new ArrayDeque<>(List.of(PING, PING));
-        writer.write(new PeerMessage.SnapshotContent(POINT, chunks), urgent::poll);
+        for (byte[] chunk : chunks) {
+            writer.write(new PeerMessage.SnapshotChunk(chunk), urgent::poll);
+        }
+        PeerMessage end = new PeerMessage.SnapshotEnd(POINT, 3, 700_001 + (256 << 10));
+        send(end);
         send(new PeerMessage.Protocol(new Message.Snapshot(5, POINT)));
         List<PeerMessage> received = receive(reader());
-        assertThat(received).hasSize(4);
+        assertThat(received).hasSize(7);
         assertThat(received.subList(0, 2)).containsExactly(PING, PING);
-        PeerMessage.SnapshotContent content = (PeerMessage.SnapshotContent) received.get(2);
-        assertThat(content.point()).isEqualTo(POINT);
-        assertThat(content.chunks()).hasSize(3);
         for (int i = 0; i < 3; i++) {
-            assertThat(content.chunks().get(i)).isEqualTo(chunks.get(i));
+            assertThat(((PeerMessage.SnapshotChunk) received.get(2 + i)).bytes())
+                    .isEqualTo(chunks.get(i));
         }
+        assertThat(received.get(5)).isEqualTo(end);
     }
 
     @Test
     void emptySnapshotArrives() throws IOException {
-        send(new PeerMessage.SnapshotContent(POINT, List.of()));
+        send(new PeerMessage.SnapshotEnd(POINT, 0, 0));
         assertThat(receive(reader())).hasSize(1);
     }
 
@@ -128,11 +132,22 @@ class MessageStreamTest {
     }
 
     @Test
-    void endlessChunksOfASnapshotAreRefused() throws IOException {
-        for (int i = 0; i < 17; i++) {
-            frames.write(FrameFormat.SNAPSHOT_CHUNK, new byte[FrameFormat.PART_BYTES]);
+    void connectionsShareOneLimitForIncompleteMessages() throws IOException {
+        for (int i = 0; i < 12; i++) {
+            frames.write(FrameFormat.PART, new byte[FrameFormat.PART_BYTES]);
         }
+        MessageReader hoarder = reader();
+        assertThat(receive(hoarder)).isEmpty();
+
+        wire.reset();
+        send(new PeerMessage.SnapshotChunk(new byte[IncomingBudget.ORDINARY_BYTES]));
+        assertThat(receive(reader())).as("an ordinary message passes").hasSize(1);
+        wire.reset();
+        send(new PeerMessage.SnapshotChunk(new byte[2 << 20]));
         assertRefused(FrameException.Reason.MESSAGE_TOO_LONG);
+
+        hoarder.dropParts();
+        assertThat(receive(reader())).hasSize(1);
     }
 
     @Test
@@ -152,9 +167,9 @@ class MessageStreamTest {
 
     @Test
     void snapshotWithoutOneOfItsChunksIsRefused() throws IOException {
-        PeerMessage content = new PeerMessage.SnapshotContent(POINT, List.of(new byte[10], new byte[10]));
+        PeerMessage content = new PeerMessage.SnapshotEnd(POINT, 2, 20);
         frames.write(FrameFormat.SNAPSHOT_CHUNK, new byte[10]);
-        frames.write(PeerMessageCodec.SNAPSHOT_CONTENT, PeerMessages.body(content));
+        frames.write(PeerMessageCodec.SNAPSHOT_END, PeerMessages.body(content));
         assertRefused(FrameException.Reason.MALFORMED);
     }
 

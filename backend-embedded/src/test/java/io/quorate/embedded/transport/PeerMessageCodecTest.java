@@ -31,8 +31,8 @@ class PeerMessageCodecTest {
                 kinds.remove(protocol.message().getClass());
             }
         }
-        // MessageStreamTest tests its content, which is sent in chunks.
-        kinds.remove(PeerMessage.SnapshotContent.class);
+        // MessageStreamTest tests snapshots, whose end must match their chunks.
+        kinds.removeAll(Set.of(PeerMessage.SnapshotChunk.class, PeerMessage.SnapshotEnd.class));
         assertThat(kinds).isEmpty();
     }
 
@@ -145,7 +145,7 @@ class PeerMessageCodecTest {
             byte[] body = new byte[random.nextInt(60)];
             random.nextBytes(body);
             int type = 16 + random.nextInt(46);
-            if (PeerMessageCodec.isKnown(type) && type != PeerMessageCodec.SNAPSHOT_CONTENT) {
+            if (PeerMessageCodec.isKnown(type)) {
                 PeerMessage unused = readOrRefuse(new PeerMessageCodec.Envelope(type, random.nextInt(3)), body);
             }
         }

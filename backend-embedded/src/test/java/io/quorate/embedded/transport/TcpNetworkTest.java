@@ -13,7 +13,6 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -190,8 +189,7 @@ class TcpNetworkTest {
                 // The other member reads nothing yet, so the writing thread blocks.
                 pair.one.transport.send(pair.forth, proposal);
             }
-            List<byte[]> chunks = Collections.nCopies(4, new byte[256 << 10]);
-            pair.one.transport.send(pair.forth, new PeerMessage.SnapshotContent(new LogPoint(1, 1, 1), chunks));
+            sendSnapshot(pair, 4);
             pair.one.transport.send(pair.forth, readAt(7));
             pair.one.transport.close(pair.forth);
             await().atMost(TcpNode.LIMIT)
@@ -205,18 +203,31 @@ class TcpNetworkTest {
         }
     }
 
+    private static void sendSnapshot(TcpPair pair, int chunks) {
+        byte[] chunk = new byte[256 << 10];
+        for (int i = 0; i < chunks; i++) {
+            pair.one.transport.send(pair.forth, new PeerMessage.SnapshotChunk(chunk));
+        }
+        pair.one.transport.send(
+                pair.forth, new PeerMessage.SnapshotEnd(new LogPoint(1, 1, 1), chunks, (long) chunks * chunk.length));
+    }
+
     @Test
     void heartbeatsOvertakeTheContentOfASnapshot() throws IOException {
         try (TcpPair pair = new TcpPair(SILENCE)) {
-            List<byte[]> chunks = Collections.nCopies(400, new byte[256 << 10]);
-            pair.one.transport.send(pair.forth, new PeerMessage.SnapshotContent(new LogPoint(1, 1, 1), chunks));
+            sendSnapshot(pair, 200);
             pair.one.transport.send(pair.forth, readAt(7));
             pair.one.transport.send(pair.forth, ping(1));
-            assertThat(pair.two.awaitMessage()).isEqualTo(ping(1));
-            PeerMessage content = pair.two.awaitMessage();
-            assertThat(content).isInstanceOf(PeerMessage.SnapshotContent.class);
-            assertThat(((PeerMessage.SnapshotContent) content).chunks()).hasSize(400);
-            assertThat(pair.two.awaitMessage()).isEqualTo(readAt(7));
+
+            List<Class<?>> kinds = new ArrayList<>();
+            while (!kinds.contains(PeerMessage.ReadAt.class)) {
+                kinds.add(pair.two.awaitMessage().getClass());
+            }
+
+            assertThat(kinds)
+                    .hasSize(203)
+                    .containsOnlyOnce(PeerMessage.Protocol.class)
+                    .endsWith(PeerMessage.SnapshotChunk.class, PeerMessage.SnapshotEnd.class, PeerMessage.ReadAt.class);
         }
     }
 

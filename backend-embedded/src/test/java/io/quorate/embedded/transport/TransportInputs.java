@@ -39,8 +39,7 @@ public final class TransportInputs {
         ByteBuffer bytes = ByteBuffer.wrap(input);
         int type = bytes.get() & 0xFF;
         long epoch = bytes.getLong() & Long.MAX_VALUE;
-        // MessageReader reads the end of a snapshot, see stream.
-        if (PeerMessageCodec.isKnown(type) && type != PeerMessageCodec.SNAPSHOT_CONTENT) {
+        if (PeerMessageCodec.isKnown(type)) {
             try {
                 PeerMessage read = PeerMessageCodec.read(type, epoch, bytes.slice());
                 byte[] body = PeerMessages.body(read);
@@ -59,7 +58,7 @@ public final class TransportInputs {
     public static void stream(byte[] input) {
         FrameReader frames = new FrameReader(wrapped(input), CLUSTER);
         frames.expect(PEER);
-        MessageReader reader = new MessageReader(frames, SMALL, SMALL);
+        MessageReader reader = new MessageReader(frames, new IncomingBudget(SMALL, SMALL));
         try {
             while (true) {
                 PeerMessage unused = reader.read();

@@ -85,8 +85,18 @@ final class FaultyStore implements MemberStore {
     }
 
     @Override
-    public void readSnapshot(LogPoint point, Consumer<Optional<List<byte[]>>> reader) {
-        store.readSnapshot(point, reader);
+    public void readSnapshot(LogPoint point, long position, long maxBytes, Consumer<Optional<SnapshotPart>> reader) {
+        store.readSnapshot(point, position, maxBytes, reader);
+    }
+
+    @Override
+    public void retainFrom(long index) {
+        store.retainFrom(index);
+    }
+
+    @Override
+    public long snapshotWantedAt() {
+        return store.snapshotWantedAt();
     }
 
     @Override
