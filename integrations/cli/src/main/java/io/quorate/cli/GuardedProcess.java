@@ -4,6 +4,7 @@ import io.quorate.lease.Lease;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -19,6 +20,8 @@ final class GuardedProcess {
     /** How long before the end of the proof the processes are killed. */
     private static final Duration KILL_MARGIN = Duration.ofMillis(500);
 
+    private static final int KILLED = Signals.STATUS_BASE + 9;
+
     private static final long POLL_MILLIS = 50;
 
     /** A search for new processes is too expensive for each poll. */
@@ -30,6 +33,7 @@ final class GuardedProcess {
     private final PrintWriter messages;
     private final ProcessTree tree = new ProcessTree();
     private long polls;
+    private Duration lastLeft = Duration.ZERO;
     private boolean isLost;
     private boolean gotTerm;
 
@@ -53,8 +57,11 @@ final class GuardedProcess {
         signals.beginQueueing();
         try (Watchdog watchdog = Watchdog.start(tree)) {
             Process process = tree.start(builder);
-            watchdog.watch(tree.running());
+            update(watchdog, tree.running());
             awaitCommand(process, signals, watchdog);
+            if (process.exitValue() == KILLED && !lease.isHeld()) {
+                markLost("the lock is lost; the command was killed");
+            }
             awaitBackground(gotTerm || process.exitValue() > Signals.STATUS_BASE, signals, watchdog);
             return isLost ? QuorateCommand.LOST : process.exitValue();
         } catch (IOException e) {
@@ -73,7 +80,7 @@ final class GuardedProcess {
             Optional<Signals.Signal> signal = signals.poll();
             if (signal.isPresent()) {
                 // The signal may end a shell, whose children then have no parent to be found by.
-                watchdog.watch(tree.scan());
+                update(watchdog, tree.scan());
                 gotTerm |= signal.get().isTerm();
                 signal.get().forwardTo(process);
             }
@@ -86,10 +93,14 @@ final class GuardedProcess {
         if (left.isEmpty() || (ignoresBackground && !wasStopped && !isLost)) {
             return;
         }
-        watchdog.watch(left);
+        update(watchdog, left);
         if (wasStopped && !isLost) {
-            left.forEach(ProcessHandle::destroy);
-        } else if (!isLost) {
+            boolean reachedGroup = signals.drain();
+            tree.scan().stream()
+                    .filter(each -> !reachedGroup || !ProcessTree.isInOwnGroup(each))
+                    .forEach(ProcessHandle::destroy);
+        }
+        if (!isLost) {
             report("the command has ended; the lock is held until its background processes " + left + " end");
         }
         while (!tree.running().isEmpty() || !tree.scan().isEmpty()) {
@@ -110,8 +121,15 @@ final class GuardedProcess {
             tree.scan().forEach(ProcessHandle::destroy);
             markLost("the lock will be lost in " + left.toMillis() + " ms; the command is stopped");
         } else if (polls++ % POLLS_PER_SCAN == 0) {
-            watchdog.watch(tree.scan());
+            update(watchdog, tree.scan());
+        } else if (left.compareTo(lastLeft) > 0) {
+            update(watchdog, tree.running());
         }
+        lastLeft = left;
+    }
+
+    private void update(Watchdog watchdog, List<ProcessHandle> processes) {
+        watchdog.watch(processes, Collections.max(List.of(lease.remaining(), KILL_MARGIN)));
     }
 
     private void markLost(String message) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Receives the signals of this process. Before there is a command, a signal ends the wait. Afterwards it is queued.
  *
- * <p>A terminal sends {@code INT} and {@code HUP} to the whole process group, and the command must not get them twice.
+ * <p>A terminal or a supervisor may signal the whole process group, and the command must not get the signal twice.
  * Java does not report the sender of a signal. So an idle {@code cat} runs in the group as a witness: if the signal ends
  * the witness, the command has received it, too.
  */
@@ -38,9 +38,12 @@ final class Signals implements AutoCloseable {
 
         /** Sends the signal to a process, unless the process has received it as a member of the group. */
         void forwardTo(Process process) {
+            if (reachedGroup && ProcessTree.isInOwnGroup(process.toHandle())) {
+                return;
+            }
             if (isTerm()) {
                 process.destroy();
-            } else if (!reachedGroup) {
+            } else {
                 try {
                     // Java itself can send TERM and KILL only.
                     new ProcessBuilder("sh", "-c", "kill -s " + name + " " + process.pid()).start();
@@ -56,6 +59,7 @@ final class Signals implements AutoCloseable {
     private boolean isQueueing;
     private @Nullable Process witness;
     private int received;
+    private boolean lastReachedGroup;
 
     /** Begins to receive signals. Called by the thread that waits for the lock. */
     Signals() {
@@ -101,15 +105,26 @@ final class Signals implements AutoCloseable {
         return Optional.ofNullable(queue.poll());
     }
 
+    /**
+     * Discards the queued signals after one has ended the command, and returns whether the last one reached the whole
+     * process group. Waits for a moment, because that signal may still be on its way.
+     */
+    boolean drain() throws InterruptedException {
+        Thread.sleep(WITNESS_MILLIS);
+        synchronized (this) {
+            queue.clear();
+            return lastReachedGroup;
+        }
+    }
+
     private synchronized @Nullable Object receive(String name) throws InterruptedException {
         if (!isQueueing) {
             received = NUMBERS.getOrDefault(name, 0);
             waiting.interrupt();
-        } else if (name.equals("TERM")) {
-            queue.add(new Signal(name, false));
         } else {
             boolean hasEnded = witness != null && witness.waitFor(WITNESS_MILLIS, TimeUnit.MILLISECONDS);
-            queue.add(new Signal(name, hasEnded && endedBy(name)));
+            lastReachedGroup = hasEnded && endedBy(name);
+            queue.add(new Signal(name, lastReachedGroup));
             if (hasEnded) {
                 startWitness();
             }

@@ -4,23 +4,34 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.lang.ProcessBuilder.Redirect;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * A shell that kills a {@link ProcessTree} if this process dies, for example by {@code KILL}.
+ * A shell that kills a {@link ProcessTree} if this process dies or freezes.
  *
- * <p>Without it, the command would run beside the next holder once the session has expired. The shell reads the ids of
- * the processes from a pipe, which the operating system closes when this process dies.
+ * <p>Without it, the command would run beside the next holder once the session has expired. The shell reads lines
+ * from a pipe: the seconds for which the lease is proven, and the ids of the processes. It kills them if the pipe closes,
+ * or if that time passes without a new line. It runs in its own session, so that a signal to the group misses it.
  */
 final class Watchdog implements AutoCloseable {
 
     private static final String SCRIPT = """
             trap '' HUP INT QUIT TERM
-            while read -r line; do
+            next() {
+              if [ -n "$seconds" ] && command -v timeout >/dev/null; then
+                timeout -s KILL "$seconds" sh -c 'read -r line && echo "$line"'
+              else
+                read -r line && echo "$line"
+              fi
+            }
+            seconds= pids=
+            while line=$(next); do
               [ "$line" = done ] && exit
-              pids=$line
+              seconds=${line%% *} pids=${line#* }
             done
             for round in 1 2 3 4 5; do
               kill -s KILL $pids $(grep -l "$0=" /proc/[0-9]*/environ | cut -d / -f 3)
@@ -36,20 +47,25 @@ final class Watchdog implements AutoCloseable {
 
     /** Starts the shell. On a system without one, the watchdog does nothing. */
     static Watchdog start(ProcessTree tree) {
-        try {
-            return new Watchdog(new ProcessBuilder("sh", "-c", SCRIPT, tree.marker())
-                    .redirectOutput(Redirect.DISCARD)
-                    .redirectError(Redirect.DISCARD)
-                    .start()
-                    .getOutputStream());
-        } catch (IOException e) {
-            return new Watchdog(OutputStream.nullOutputStream());
+        List<String> detached = List.of("setsid", "sh", "-c", SCRIPT, tree.marker());
+        for (List<String> command : List.of(detached, detached.subList(1, detached.size()))) {
+            try {
+                return new Watchdog(new ProcessBuilder(command)
+                        .redirectOutput(Redirect.DISCARD)
+                        .redirectError(Redirect.DISCARD)
+                        .start()
+                        .getOutputStream());
+            } catch (IOException e) {
+                // This system lacks the program.
+            }
         }
+        return new Watchdog(OutputStream.nullOutputStream());
     }
 
-    /** Replaces the list of processes to kill. */
-    void watch(List<ProcessHandle> processes) {
-        pipe.println(processes.stream().map(each -> Long.toString(each.pid())).collect(Collectors.joining(" ")));
+    /** Replaces the list of processes to kill, and the positive time after which they are killed. */
+    void watch(List<ProcessHandle> processes, Duration timeout) {
+        String pids = processes.stream().map(each -> Long.toString(each.pid())).collect(Collectors.joining(" "));
+        pipe.println(BigDecimal.valueOf(timeout.toMillis(), 3) + " " + pids);
     }
 
     /** Ends the shell, which then kills nothing. */

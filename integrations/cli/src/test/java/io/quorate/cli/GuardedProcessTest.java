@@ -204,4 +204,15 @@ final class GuardedProcessTest {
 
         assertThat(noted("child").orElseThrow().destroyForcibly()).isTrue();
     }
+
+    /** Each process starts its successor and ends, faster than a search of all processes takes. */
+    @Test
+    void runLastsUntilAChainOfShortProcessesHasEnded() throws Exception {
+        Path step = Files.writeString(
+                directory.resolve("step"), "if [ $1 -lt 500 ]; then sh $0 $(($1 + 1)) & else echo >$0.end; fi");
+
+        assertThat(run("sh", step.toString(), "0")).isZero();
+
+        assertThat(directory.resolve("step.end")).exists();
+    }
 }

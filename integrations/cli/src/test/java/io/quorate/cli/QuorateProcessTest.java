@@ -24,6 +24,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the command as shell scripts do: in processes of its own, on a ZooKeeper server. */
 final class QuorateProcessTest {
@@ -142,18 +144,25 @@ final class QuorateProcessTest {
         }
     }
 
-    @Test
-    void commandDiesIfQuorateIsKilled() throws Exception {
-        Process holder =
-                script("exec $QUORATE lock killed -- sh -c 'sleep 600 & echo $! >$0/child; echo >$0/ready; wait' $1");
-        awaitFile("ready");
-        ProcessHandle child = ProcessHandle.of(Long.parseLong(
-                        Files.readString(directory.resolve("child")).strip()))
-                .orElseThrow();
+    /** The signal goes to the process group of quorate, which the child of the command has left. */
+    @ParameterizedTest
+    @ValueSource(strings = {"KILL", "STOP"})
+    void commandDiesIfQuorateIsKilledOrFrozen(String signal) throws Exception {
+        Process holder = script("exec setsid $QUORATE lock " + signal + " --session-timeout 10s --grace 1s -- "
+                + "sh -c 'setsid sleep 600 & echo $! >$0/child; echo >$0/ready; wait' $1");
+        try {
+            awaitFile("ready");
+            long pid =
+                    Long.parseLong(Files.readString(directory.resolve("child")).strip());
+            ProcessHandle child = ProcessHandle.of(pid).orElseThrow();
 
-        holder.destroyForcibly();
+            assertThat(script("kill -s " + signal + " -- -" + holder.pid()).waitFor())
+                    .isZero();
 
-        await().atMost(PATIENCE).until(() -> !GuardedProcessTest.runs(child));
+            await().atMost(PATIENCE).until(() -> !GuardedProcessTest.runs(child));
+        } finally {
+            holder.destroyForcibly();
+        }
     }
 
     /** The program {@code script} provides the terminal, and {@code env} undoes what a background job ignores. */
