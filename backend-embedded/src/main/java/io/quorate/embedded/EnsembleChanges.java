@@ -91,6 +91,11 @@ record EnsembleChanges(
     }
 
     private void checkUnused(int id, PeerAddress address, MemberList present) {
+        String configured = config.members().get(id);
+        if (configured != null && PeerAddress.parse(configured).equals(address)) {
+            // Two members may have swapped their addresses, and one of the records must change first.
+            return;
+        }
         present.members().forEach((other, entry) -> {
             String used = entry.address().isEmpty() ? config.members().get(other) : entry.address();
             if (other != id && used != null && PeerAddress.parse(used).equals(address)) {

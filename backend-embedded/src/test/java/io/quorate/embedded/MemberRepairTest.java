@@ -91,6 +91,30 @@ class MemberRepairTest {
         }
     }
 
+    @Test
+    void swappedAddressesCanBeCorrected() throws Exception {
+        try (MemberTrio trio = new MemberTrio(directory, 2)) {
+            begin(trio, 1, 2);
+            for (int id = 1; id <= 2; id++) {
+                trio.member(1).addMember(id, trio.address(id), LIMIT);
+            }
+            trio.stop(1);
+            trio.stop(2);
+            Map<Integer, String> swapped = Map.of(1, trio.address(2), 2, trio.address(1));
+            for (int id = 1; id <= 2; id++) {
+                EnsembleMember unused = trio.start(options(trio, id, false, 1, 2).toBuilder()
+                        .members(swapped)
+                        .build());
+            }
+            trio.awaitServing();
+
+            trio.member(1).addMember(1, trio.address(2), LIMIT);
+            trio.member(1).addMember(2, trio.address(1), LIMIT);
+
+            awaitNoAlerts(trio);
+        }
+    }
+
     /** No check can tell whether the address of a stopped member is wrong. */
     @Test
     void quorumReturnsAlthoughARecordedAddressIsWrong() throws Exception {
