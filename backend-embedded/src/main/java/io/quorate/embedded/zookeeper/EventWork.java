@@ -1,17 +1,27 @@
 package io.quorate.embedded.zookeeper;
 
 import io.quorate.embedded.tree.AccessList;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
  * Limits the work for the events of one round of the loop. Events cannot wait for a turn, and their number is the product of changes and
  * watchers. Beyond the limit, the watchers that caused most of the work lose their connections. Confined to the loop.
+ *
+ * <p>Each watch that a change visits counts as an event, whether or not its client gets one. A round takes at most
+ * {@link #MAX_SPENT}, {@link #SHARE} for each connection, and the watches of one more change.
  */
 final class EventWork {
 
     private static final long MAX_EVENTS = 1_000_000;
+
+    /** The work of a round, with that of closed connections, from which each connection gets only its share. */
+    private static final long MAX_SPENT = 2 * MAX_EVENTS;
+
+    private static final long SHARE = 100;
 
     /** A long path or access list counts as a further event for each of so many bytes. */
     private static final int BYTES_PER_EVENT = 512;
@@ -22,24 +32,50 @@ final class EventWork {
     private final LongSupplier roundNanos;
     private Map<Client, Long> byClient = new HashMap<>();
     private long round;
+
+    /** The work of this round without that of the connections that {@link #closeHeaviest} has closed. */
     private long total;
+
+    private long spent;
+    private final List<Client> beyondShare = new ArrayList<>();
 
     EventWork(LongSupplier roundNanos) {
         this.roundNanos = roundNanos;
     }
 
-    /** Counts an event, whether or not the client may see it. */
-    void count(Client client, String path, AccessList access) {
+    /** Counts a watch that a change visits. Closes no connection, so the caller may iterate over watches. */
+    void countVisit(Client client, String path) {
+        count(client, 1 + path.length() / BYTES_PER_EVENT);
+    }
+
+    /** Counts the check whether a client may read a node. */
+    void countCheck(Client client, AccessList access) {
+        long checked =
+                (long) access.sizeInBytes() * (1 + client.identities().all().size() / 4);
+        if (checked >= BYTES_PER_EVENT) {
+            count(client, checked / BYTES_PER_EVENT);
+        }
+    }
+
+    private void count(Client client, long events) {
         if (round != roundNanos.getAsLong()) {
             round = roundNanos.getAsLong();
             byClient = new HashMap<>();
             total = 0;
+            spent = 0;
         }
-        long checked =
-                (long) access.sizeInBytes() * (1 + client.identities().all().size() / 4);
-        long events = 1 + (path.length() + checked) / BYTES_PER_EVENT;
-        byClient.merge(client, events, Long::sum);
+        long own = byClient.merge(client, events, Long::sum);
         total += events;
+        spent += events;
+        if (spent > MAX_SPENT && own > SHARE) {
+            beyondShare.add(client);
+        }
+    }
+
+    /** Closes connections if the counted work exceeds a limit. That removes their watches. */
+    void enforce() {
+        beyondShare.forEach(client -> client.endAt(LIMIT));
+        beyondShare.clear();
         if (total > MAX_EVENTS) {
             closeHeaviest();
         }

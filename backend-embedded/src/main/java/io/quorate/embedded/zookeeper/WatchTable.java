@@ -2,19 +2,21 @@ package io.quorate.embedded.zookeeper;
 
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
  * Watches of one kind, by path and by client. Confined to the loop.
  *
- * <p>The clients that a change concerns are found by its path and, if there are recursive watches, by the paths above it. That takes as long
- * however many watches there are.
+ * <p>The clients that a change concerns are found by its path and, if there are recursive watches, by the paths above it. A change visits
+ * only those watches. The clients of a path are linked, so that a visit does not pass the slots of clients that have left.
  */
 final class WatchTable {
 
@@ -40,17 +42,20 @@ final class WatchTable {
     private final Map<String, Map<Client, Integer>> watches = new HashMap<>();
     private final Map<Client, Set<String>> paths = new HashMap<>();
 
-    /** The recursive watches again, so that a change does not visit the other watches of the nodes above it. */
-    private final Map<String, Set<Client>> recursive = new HashMap<>();
+    /**
+     * The recursive watches again, so that a change does not visit the other watches of the nodes above it. Sorted,
+     * because hashing every level of a long path takes much longer than comparing it.
+     */
+    private final Map<String, Set<Client>> recursive = new TreeMap<>();
 
     /** Adds a watch. The client may lose its connection for it, and gets no more watches then. */
     void add(String path, Client client, Mode mode) {
         if (client.hasEnded()) {
             return;
         }
-        watches.computeIfAbsent(path, unused -> new HashMap<>(2)).merge(client, mode.bit, (a, b) -> a | b);
+        watches.computeIfAbsent(path, unused -> new LinkedHashMap<>(2)).merge(client, mode.bit, (a, b) -> a | b);
         if (mode == Mode.RECURSIVE) {
-            recursive.computeIfAbsent(path, unused -> new HashSet<>(2)).add(client);
+            recursive.computeIfAbsent(path, unused -> new LinkedHashSet<>(2)).add(client);
         }
         // A hash table would keep its size after the watches have left the budget.
         if (paths.computeIfAbsent(client, unused -> new TreeSet<>()).add(path)) {
@@ -140,22 +145,28 @@ final class WatchTable {
         return size;
     }
 
-    /** Returns the clients that learn of a change at a path, and ends those of their watches that fire once. */
-    Set<Client> fire(String path) {
-        return fire(path, client -> true);
+    /**
+     * Returns the clients that learn of a change at a path, and ends those of their watches that fire once.
+     *
+     * @param visited gets the client of each watch that the search visits; must not change the table
+     */
+    Set<Client> fire(String path, Consumer<Client> visited) {
+        return fire(path, visited, client -> true);
     }
 
     /** Does the same for some clients only. The others keep their watches on the path. */
-    Set<Client> fire(String path, Predicate<Client> included) {
-        Set<Client> concerned =
-                new LinkedHashSet<>(watches.getOrDefault(path, Map.of()).keySet());
+    Set<Client> fire(String path, Consumer<Client> visited, Predicate<Client> included) {
+        Set<Client> concerned = new LinkedHashSet<>(clients(path));
+        concerned.forEach(visited);
         concerned.removeIf(included.negate());
         for (Client client : concerned) {
             keep(path, client, modes(path, client) & ~Mode.ONCE.bit);
         }
         int slash = !recursive.isEmpty() && path.length() > 1 ? path.lastIndexOf('/') : -1;
         for (; slash >= 0; slash = path.lastIndexOf('/', slash - 1)) {
-            concerned.addAll(recursive.getOrDefault(slash == 0 ? "/" : path.substring(0, slash), Set.of()));
+            Set<Client> above = recursive.getOrDefault(slash == 0 ? "/" : path.substring(0, slash), Set.of());
+            above.forEach(visited);
+            concerned.addAll(above);
         }
         return concerned;
     }

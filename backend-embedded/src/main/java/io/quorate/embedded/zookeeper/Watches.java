@@ -8,6 +8,7 @@ import io.quorate.embedded.tree.Stat;
 import io.quorate.embedded.zookeeper.WatchTable.Mode;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 
 /** The watches of the clients of one member, and the requests that set, check and remove them. Confined to the loop. */
@@ -83,39 +84,44 @@ final class Watches {
     void fire(long zxid, List<NodeChange> changes, List<ChangedNode> nodes) {
         for (int i = 0; i < nodes.size(); i++) {
             NodeChange change = changes.get(i);
+            Consumer<Client> visited = client -> work.countVisit(client, change.path());
             if (change instanceof NodeChange.Updated) {
                 send(
-                        data.fire(change.path()),
+                        data.fire(change.path(), visited),
                         CHANGED,
                         change.path(),
                         zxid,
                         nodes.get(i).access());
             } else if (!(change instanceof NodeChange.Permitted)) {
-                fire(change, nodes.get(i), zxid);
+                fire(change, nodes.get(i), zxid, visited);
             }
+            work.enforce();
         }
     }
 
-    private void fire(NodeChange change, ChangedNode node, long zxid) {
+    private void fire(NodeChange change, ChangedNode node, long zxid, Consumer<Client> visited) {
         String path = change.path();
         boolean created = change instanceof NodeChange.Created;
-        Set<Client> concerned = data.fire(path);
+        Set<Client> concerned = data.fire(path, visited);
         if (!created) {
-            concerned.addAll(children.fire(path));
+            concerned.addAll(children.fire(path, visited));
         }
         send(concerned, created ? CREATED : DELETED, path, zxid, node.access());
         int slash = path.lastIndexOf('/');
         String parent = slash == 0 ? "/" : path.substring(0, slash);
-        Set<Client> watchersOfParent =
-                children.fire(parent, client -> client.identities().subtrees().shows(path));
+        Set<Client> watchersOfParent = children.fire(
+                parent, visited, client -> client.identities().subtrees().shows(path));
         send(watchersOfParent, CHILDREN_CHANGED, parent, zxid, node.parentAccess());
     }
 
     /** Notifies those clients that may read the node. */
     private void send(Set<Client> clients, int type, String path, long zxid, AccessList access) {
         for (Client client : clients) {
-            work.count(client, path, access);
-            send(client, type, path, zxid, access);
+            if (!client.hasEnded()) {
+                work.countCheck(client, access);
+                send(client, type, path, zxid, access);
+                work.enforce();
+            }
         }
     }
 

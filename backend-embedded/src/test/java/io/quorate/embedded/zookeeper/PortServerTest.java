@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class PortServerTest {
 
     /** An ensemble without a member, whose loop is the thread that submits a task. */
-    private static final class NoMembers implements ServedEnsemble {
+    static final class NoMembers implements ServedEnsemble {
 
         private final BlockingQueue<Runnable> timers = new LinkedBlockingQueue<>();
         private volatile long nanos;
