@@ -161,7 +161,7 @@ final class QuorateProcessTest {
 
             await().atMost(PATIENCE).until(() -> !GuardedProcessTest.runs(child));
         } finally {
-            holder.destroyForcibly();
+            script("kill -s KILL -- -" + holder.pid() + " 2>/dev/null").waitFor();
         }
     }
 
