@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.remote.port.Attacker.Attack;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -69,7 +70,8 @@ final class HostileTraffic implements AutoCloseable {
     void run(long seed, int rounds) throws Exception {
         String connectString = reports.readLine();
         List<InetSocketAddress> members = Arrays.stream(connectString.split(",", -1))
-                .map(member -> new InetSocketAddress("127.0.0.1", Integer.parseInt(member.split(":", -1)[1])))
+                .map(member -> new InetSocketAddress(
+                        InetAddress.getLoopbackAddress(), Integer.parseInt(member.split(":", -1)[1])))
                 .toList();
         Random random = new Random(seed);
         ZooKeeper honest = new ZooKeeper(connectString, 10_000, event -> states.add(event.getState()));
