@@ -231,7 +231,7 @@ public final class ClientProcess {
     }
 
     /** Ends the process without notifying the members. */
-    void die() {
+    public void die() {
         dead = true;
         trace("dies");
     }
@@ -246,7 +246,8 @@ public final class ClientProcess {
         }
     }
 
-    void cut() {
+    /** Breaks each connection of the present session, until it is restored. */
+    public void cut() {
         trace("is cut off");
         interfere(message -> Interference.Fate.BREAKS_CONNECTION);
     }

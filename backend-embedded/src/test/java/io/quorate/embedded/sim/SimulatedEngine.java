@@ -125,6 +125,16 @@ public final class SimulatedEngine {
         world.trace(who, what);
     }
 
+    /** Pauses all members for some microseconds. */
+    public void freezeMembers(long micros) {
+        for (EngineNode node : world.nodes()) {
+            if (node.isUp() && !node.isPaused()) {
+                node.pause();
+                after(micros, node::resume);
+            }
+        }
+    }
+
     // ---- the end of faults
 
     /** Ends all faults, and permanently heals a majority and all clients. */

@@ -1,6 +1,7 @@
 package io.quorate.embedded.sim;
 
 import io.quorate.embedded.member.RuntimeFlaw;
+import io.quorate.embedded.sim.recipes.ApplicationFault;
 import io.quorate.embedded.sim.recipes.RecipeRun;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
@@ -13,7 +14,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * the full engine, the recipes, and in total.
  *
  * <p>Arguments: seconds, the first seed, and the kind of schedule if only one is wanted. {@code replay} and a seed print a schedule of the full engine line by line,
- * {@code replay-core} one of the core, and {@code replay-recipes} one of the recipes.
+ * {@code replay-core} one of the core, and {@code replay-recipes} one of the recipes. The system
+ * property {@code quorate.workload} limits the recipes to one workload, such as {@code Job}.
  */
 final class Simulation {
 
@@ -97,7 +99,8 @@ final class Simulation {
     private final AtomicLong repeated = new AtomicLong();
     private final Sum<Rare> core = new Sum<>("core", Rare.class);
     private final Sum<Sometimes> engine = new Sum<>("engine", Sometimes.class);
-    private final Sum<Sometimes> recipes = new Sum<>("recipes", Sometimes.class);
+    private final Sum<ApplicationFault> recipes = new Sum<>("recipes", ApplicationFault.class);
+    private final String workload = System.getProperty("quorate.workload", "");
 
     Simulation(long firstSeed) {
         nextSeed = new AtomicLong(firstSeed);
@@ -199,7 +202,13 @@ final class Simulation {
     }
 
     private void runRecipes(long seed) {
-        recipes.add(outcome(new RecipeRun(seed).run(EVENTS)), new Sightings<>(Sometimes.class));
+        RecipeRun run = new RecipeRun(seed);
+        if (run.hasWorkload(workload)) {
+            RandomRun.Outcome outcome = outcome(run.run(EVENTS));
+            Sightings<ApplicationFault> faults = new Sightings<>(ApplicationFault.class);
+            run.applicationFaults().forEach(faults::add);
+            recipes.add(outcome, faults);
+        }
     }
 
     List<RandomRun.Outcome> failures() {
@@ -223,6 +232,9 @@ final class Simulation {
         }
         for (Sometimes event : Sometimes.values()) {
             System.out.printf("engine %10d %s%n", sometimes(event), event);
+        }
+        for (ApplicationFault fault : ApplicationFault.values()) {
+            System.out.printf("recipes %9d %s%n", recipes.sightings.of(fault), fault);
         }
         List<String> never = neverMet();
         System.out.println("never met: " + (never.isEmpty() ? "none" : String.join(", ", never)));
@@ -263,6 +275,11 @@ final class Simulation {
         for (Sometimes event : Sometimes.values()) {
             if (sometimes(event) == 0 && engine.schedules.get() >= EXHAUSTIVE) {
                 never.add("engine " + event);
+            }
+        }
+        for (ApplicationFault fault : ApplicationFault.values()) {
+            if (recipes.sightings.of(fault) == 0 && recipes.schedules.get() >= EXHAUSTIVE) {
+                never.add("recipes " + fault);
             }
         }
         return never;

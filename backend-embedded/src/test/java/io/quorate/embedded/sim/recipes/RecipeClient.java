@@ -1,5 +1,6 @@
 package io.quorate.embedded.sim.recipes;
 
+import io.quorate.BackendUnavailableException;
 import io.quorate.Quorate;
 import io.quorate.QuorateException;
 import io.quorate.QuorateOptions;
@@ -14,9 +15,11 @@ import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.WatchBatch;
 import io.quorate.spi.WatchListener;
+import io.quorate.testing.AlteredBackend;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -28,24 +31,48 @@ import org.jspecify.annotations.Nullable;
  */
 final class RecipeClient implements ClientProcess.Resident {
 
+    /** The behaviour of the user's tasks, listeners and codecs on this instance. */
+    enum UserCode {
+        WORKS,
+        /** Throws at once. */
+        FAILS,
+        /** Does not return, and ignores its stop signal. See {@link RecipeClient#whenNotHanging}. */
+        HANGS
+    }
+
     private final SimulatedEngine engine;
+    private final String instanceName;
+    private final int release;
+    private final BooleanSupplier isBackendUnreachable;
+    private final DelayedWatches watches = new DelayedWatches();
+    private final List<Runnable> hanging = new ArrayList<>();
     private final ClientProcess process;
     private final Scheduler lane;
     private final Quorate quorate;
     private @Nullable Session session;
+    private UserCode userCode = UserCode.WORKS;
     private boolean closing;
     private boolean closed;
 
-    RecipeClient(SimulatedEngine engine, int number) {
+    RecipeClient(
+            SimulatedEngine engine,
+            int number,
+            String instanceName,
+            int release,
+            BooleanSupplier isBackendUnreachable) {
         this.engine = engine;
+        this.instanceName = instanceName;
+        this.release = release;
+        this.isBackendUnreachable = isBackendUnreachable;
         this.process = engine.newProcess(number, this);
         this.lane = process.newLane("callbacks of " + name());
         QuorateOptions options = QuorateOptions.builder()
-                .ownerName(name())
+                .ownerName(instanceName)
                 .sessionTimeout(Duration.ofMillis(engine.random().between(150, 900)))
                 .callbackExecutor(lane)
                 .build();
-        this.quorate = Quorate.openLazily(new Remembering(process.newBackend()), options);
+        this.quorate = Quorate.openLazily(
+                AlteredBackend.intercepting(new Remembering(process.newBackend()), watches), options);
     }
 
     /** A backend that remembers the newest session for the faults. */
@@ -58,6 +85,10 @@ final class RecipeClient implements ClientProcess.Resident {
 
         @Override
         public CompletableFuture<Session> open(SessionOptions options) {
+            if (isBackendUnreachable.getAsBoolean()) {
+                return CompletableFuture.failedFuture(
+                        new BackendUnavailableException("the backend is unreachable", null));
+            }
             return backend.open(options).thenApply(opened -> {
                 engine.trace(name(), "session " + opened.id());
                 session = opened;
@@ -115,8 +146,19 @@ final class RecipeClient implements ClientProcess.Resident {
         };
     }
 
+    /** Returns the name of the process in the trace, which is unique. */
     String name() {
         return "c" + process.number();
+    }
+
+    /** Returns the owner name of the client. A process that replaces another one may have the same. */
+    String instanceName() {
+        return instanceName;
+    }
+
+    /** Returns the number of deployments before this client's release. Workloads derive their options from it. */
+    int release() {
+        return release;
     }
 
     SimulatedEngine engine() {
@@ -145,7 +187,7 @@ final class RecipeClient implements ClientProcess.Resident {
         return !process.isDead();
     }
 
-    /** Returns whether the run is about to end, so that users begin nothing new. */
+    /** Returns whether a deployment or the end of the run closes the client, so that users begin nothing new. */
     boolean isClosing() {
         return closing;
     }
@@ -160,7 +202,46 @@ final class RecipeClient implements ClientProcess.Resident {
         process.planRun();
     }
 
+    // ---- faults
+
+    void kill() {
+        if (isAlive()) {
+            process.die();
+        }
+    }
+
+    /** Starts or ends a time in which the watches of this client skip states. */
+    void skipStates(boolean skips) {
+        watches.delay(skips);
+        process.planRun();
+    }
+
+    void setUserCode(UserCode behaviour) {
+        if (behaviour != userCode) {
+            trace(() -> "has user code that " + behaviour);
+        }
+        userCode = behaviour;
+        if (behaviour != UserCode.HANGS) {
+            hanging.forEach(this::soon);
+            hanging.clear();
+        }
+    }
+
     // ---- users
+
+    /** Returns how the user's code behaves now. It always works after the faults. */
+    UserCode userCode() {
+        return userCode;
+    }
+
+    /** Runs an action of a user at once, or on the client's lane when the user's code no longer hangs. */
+    void whenNotHanging(Runnable action) {
+        if (userCode == UserCode.HANGS) {
+            hanging.add(action);
+        } else {
+            action.run();
+        }
+    }
 
     /** Runs an action of a user on the client's lane, after a random time of at most {@code maxMillis} on its clock. */
     void later(int maxMillis, Runnable action) {

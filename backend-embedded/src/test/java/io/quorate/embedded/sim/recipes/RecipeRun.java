@@ -39,16 +39,26 @@ public final class RecipeRun {
     private final long seed;
     private final SimulatedEngine engine;
     private final List<Workload> workloads = new ArrayList<>();
-    private final List<RecipeClient> clients = new ArrayList<>();
+    private final Application application;
     private long checked;
-    private int started;
-    private boolean quiet;
 
     /** Creates the schedule of a seed. */
     public RecipeRun(long seed) {
         this.seed = seed;
         this.engine = new SimulatedEngine(seed);
         Workloads.choose(engine, seed, workloads);
+        this.application = new Application(engine, workloads, seed);
+    }
+
+    /** Returns whether the name of one of the workloads begins with a text, such as "Job". */
+    public boolean hasWorkload(String prefix) {
+        return workloads.stream()
+                .anyMatch(workload -> workload.getClass().getSimpleName().startsWith(prefix));
+    }
+
+    /** Returns the application faults so far. */
+    public List<ApplicationFault> applicationFaults() {
+        return application.injected();
     }
 
     /** Sets a receiver for the trace, which gets one line for each event. */
@@ -62,14 +72,13 @@ public final class RecipeRun {
         String failure = null;
         try {
             engine.begin();
-            int count = 2 + engine.random().below(2);
-            for (int i = 0; i < count; i++) {
-                startClient();
-            }
-            while (engine.events() < eventLimit) {
+            application.begin();
+            // A deployment or an outage takes longer than the other faults.
+            long limit = application.isFaulty() ? 2 * eventLimit : eventLimit;
+            while (engine.events() < limit) {
                 step();
             }
-            if (engine.random().chance(LIVENESS_RUNS)) {
+            if (application.isFaulty() || engine.random().chance(LIVENESS_RUNS)) {
                 checkLiveness();
             }
             engine.checkEnd();
@@ -87,31 +96,12 @@ public final class RecipeRun {
         return "Unexpected: " + e + (stack.length > 0 ? " at " + stack[0] : "");
     }
 
-    private void startClient() {
-        RecipeClient client = new RecipeClient(engine, ++started);
-        clients.add(client);
-        workloads.forEach(workload -> workload.join(client));
-    }
-
     private void step() {
         engine.step(Long.MAX_VALUE);
-        replaceTheDead();
+        application.replaceTheDead();
         if (engine.clientEvents() != checked) {
             checked = engine.clientEvents();
             workloads.forEach(Workload::check);
-        }
-    }
-
-    /** Replaces each dead process by a new one with its own session. */
-    private void replaceTheDead() {
-        for (RecipeClient client : List.copyOf(clients)) {
-            if (!client.isAlive()) {
-                clients.remove(client);
-                engine.remove(client.process());
-                if (!quiet) {
-                    startClient();
-                }
-            }
         }
     }
 
@@ -119,6 +109,7 @@ public final class RecipeRun {
 
     private void checkLiveness() {
         engine.heal();
+        application.heal();
         workloads.forEach(Workload::faultsEnded);
         restoreLater();
         expect(
@@ -129,10 +120,9 @@ public final class RecipeRun {
                         .filter(workload -> !workload.hasProgressed())
                         .map(Workload::describe)
                         .toList());
-        quiet = true;
-        clients.forEach(RecipeClient::close);
+        application.close();
         expect(
-                () -> clients.stream().allMatch(RecipeClient::isClosed)
+                () -> application.clients().stream().allMatch(RecipeClient::isClosed)
                         && engine.sessions().isEmpty(),
                 CLEAN_END_MICROS,
                 "CleanEnd",
@@ -146,7 +136,9 @@ public final class RecipeRun {
 
     /** Restores the connection of a session that opened while the faults ended, and may still have the last one. */
     private void restoreLater() {
-        engine.after(1_000_000, () -> clients.forEach(client -> client.process().restore()));
+        engine.after(
+                1_000_000,
+                () -> application.clients().forEach(client -> client.process().restore()));
     }
 
     private void expect(
