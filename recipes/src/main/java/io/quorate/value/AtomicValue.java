@@ -86,7 +86,7 @@ public interface AtomicValue<T> {
         /**
          * Returns the value; the initial one if the backend has none.
          *
-         * @throws IllegalStateException if the codec cannot decode what another program has stored
+         * @throws IllegalStateException if the codec cannot decode what another program or release has stored
          */
         T value();
 

@@ -29,11 +29,15 @@ public final class Jackson3Codec<T> implements ConfigCodec<T>, ValueCodec<T> {
 
     private final Class<T> type;
     private final ObjectReader reader;
+    private final ObjectReader valueReader;
     private final ObjectWriter writer;
 
-    private Jackson3Codec(Class<T> type, ObjectReader reader, ObjectWriter writer) {
+    private Jackson3Codec(Class<T> type, ObjectReader valueReader, ObjectWriter writer) {
         this.type = type;
-        this.reader = reader;
+        this.reader = valueReader
+                .with(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
+                .with(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES);
+        this.valueReader = valueReader;
         this.writer = writer;
     }
 
@@ -44,8 +48,6 @@ public final class Jackson3Codec<T> implements ConfigCodec<T>, ValueCodec<T> {
                 type,
                 mapper.readerFor(type)
                         .with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                        .with(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
-                        .with(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
                         .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
                         .with(StreamReadFeature.STRICT_DUPLICATE_DETECTION),
                 mapper.writerFor(type));
@@ -62,13 +64,17 @@ public final class Jackson3Codec<T> implements ConfigCodec<T>, ValueCodec<T> {
 
     @Override
     public T decode(ConfigEntries entries) {
-        return decode(Documents.only(entries));
+        return read(reader, Documents.only(entries));
     }
 
     @Override
     public T decode(Bytes document) {
+        return read(valueReader, document);
+    }
+
+    private T read(ObjectReader with, Bytes document) {
         try {
-            T value = reader.readValue(PlainText.document(document));
+            T value = with.readValue(PlainText.document(document));
             if (value == null) {
                 throw new InvalidConfigException("the document is null");
             }

@@ -29,16 +29,23 @@ import java.util.stream.Collectors;
  *
  * <p>The codec refuses unknown and repeated properties, missing properties of a record or constructor, nulls for primitives, and text after the document. The
  * reason names the path, or the line and column, and never a value. Jackson stops at the first error.
+ *
+ * <p>For an atomic value, the mapper decides about missing properties and nulls for primitives, so that a release can read what an earlier one has
+ * stored. Unknown properties are still refused, because an update would drop them.
  */
 public final class JacksonCodec<T> implements ConfigCodec<T>, ValueCodec<T> {
 
     private final Class<T> type;
     private final ObjectReader reader;
+    private final ObjectReader valueReader;
     private final ObjectWriter writer;
 
-    private JacksonCodec(Class<T> type, ObjectReader reader, ObjectWriter writer) {
+    private JacksonCodec(Class<T> type, ObjectReader valueReader, ObjectWriter writer) {
         this.type = type;
-        this.reader = reader;
+        this.reader = valueReader
+                .with(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
+                .with(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES);
+        this.valueReader = valueReader;
         this.writer = writer;
     }
 
@@ -49,8 +56,6 @@ public final class JacksonCodec<T> implements ConfigCodec<T>, ValueCodec<T> {
                 type,
                 mapper.readerFor(type)
                         .with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                        .with(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES)
-                        .with(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
                         .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
                         .with(JsonParser.Feature.STRICT_DUPLICATE_DETECTION),
                 mapper.writerFor(type));
@@ -67,13 +72,17 @@ public final class JacksonCodec<T> implements ConfigCodec<T>, ValueCodec<T> {
 
     @Override
     public T decode(ConfigEntries entries) {
-        return decode(Documents.only(entries));
+        return read(reader, Documents.only(entries));
     }
 
     @Override
     public T decode(Bytes document) {
+        return read(valueReader, document);
+    }
+
+    private T read(ObjectReader with, Bytes document) {
         try {
-            T value = reader.readValue(PlainText.document(document), type);
+            T value = with.readValue(PlainText.document(document), type);
             if (value == null) {
                 throw new InvalidConfigException("the document is null");
             }

@@ -7,6 +7,7 @@ import io.quorate.CommitResult;
 import io.quorate.Entry;
 import io.quorate.Guard;
 import io.quorate.Key;
+import io.quorate.Op;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.SessionExpiredException;
 import io.quorate.internal.Failures;
@@ -25,14 +26,18 @@ import org.jspecify.annotations.Nullable;
  * the revisions begin again, so an offset is added to them. The offset is the value of the generator's entry, and never decreases. The commit
  * that stores it reserves a block. Each later reservation is a write to a child of that entry, on condition that the offset has not changed.
  * Reservations of several clients therefore do not conflict.
+ *
+ * <p>A second entry elsewhere has a copy of the offset, so that the offset survives the deletion of either one. Each commit that stores the
+ * offset writes both.
  */
 final class IdBlocks {
 
     private final SessionSource sessions;
     private final Key key;
+    private final Key copy;
     private final Key reservations;
 
-    /** The smallest offset that this client accepts. It remembers the stored one, in case an operator deletes the entry. */
+    /** The smallest offset that this client accepts. It remembers the stored one, in case an operator deletes both entries. */
     private volatile long leastOffset;
 
     private volatile @Nullable Offset offset;
@@ -51,11 +56,13 @@ final class IdBlocks {
      * Creates it.
      *
      * @param key the entry of the generator
+     * @param copy the entry with the copy of the offset
      * @param floor all ids are above it, unless it is 0
      */
-    IdBlocks(SessionSource sessions, Key key, long floor) {
+    IdBlocks(SessionSource sessions, Key key, Key copy, long floor) {
         this.sessions = sessions;
         this.key = key;
+        this.copy = copy;
         this.reservations = key.child("reservations");
         this.leastOffset = floor / IdGenerator.BLOCK_SIZE;
     }
@@ -75,9 +82,12 @@ final class IdBlocks {
     private CompletableFuture<Long> reserve(Session session) {
         Offset agreed = offset;
         if (agreed == null) {
-            return session.get(key, Read.SYNCED).thenCompose(found -> agree(session, found));
+            CompletableFuture<Optional<Entry>> entry = session.get(key, Read.SYNCED);
+            CompletableFuture<Optional<Entry>> copied = session.get(copy, Read.SYNCED);
+            return entry.thenCompose(found -> copied.thenCompose(foundCopy -> agree(session, found, foundCopy)));
         }
-        Commit.Builder commit = Commit.builder().guard(Guard.unchanged(key, agreed.revision()));
+        Commit.Builder commit =
+                Commit.builder().guard(Guard.unchanged(key, agreed.revision())).guard(Guard.exists(copy));
         if (wasReservedBefore) {
             commit.update(reservations, Bytes.EMPTY);
         } else {
@@ -105,16 +115,20 @@ final class IdBlocks {
     }
 
     /** Reserves a block with the stored offset. If that is too low, the commit that raises it reserves the block. */
-    private CompletableFuture<Long> agree(Session session, Optional<Entry> found) {
-        long stored = found.flatMap(Entry::optionalValue).map(this::blocksOf).orElse(0L);
-        long wanted = Math.max(stored, leastOffset);
+    private CompletableFuture<Long> agree(Session session, Optional<Entry> found, Optional<Entry> foundCopy) {
+        long stored = blocksOf(found);
+        long copied = blocksOf(foundCopy);
+        long wanted = Math.max(Math.max(stored, copied), leastOffset);
         leastOffset = wanted;
-        long revision = found.map(Entry::modRevision).orElse(0L);
-        if (found.isPresent() && stored == wanted) {
-            offset = new Offset(stored, revision);
+        if (found.isPresent() && foundCopy.isPresent() && stored == wanted && copied == wanted) {
+            offset = new Offset(stored, found.get().modRevision());
             return reserve(session);
         }
-        return session.commit(StoredValue.replacing(key, revision, Bytes.utf8(Long.toString(wanted))))
+        Bytes value = Bytes.utf8(Long.toString(wanted));
+        return session.commit(Commit.builder()
+                        .op(replacing(key, found, value))
+                        .op(replacing(copy, foundCopy, value))
+                        .build())
                 .thenApply(done -> {
                     Offset raised = new Offset(wanted, done.revision());
                     offset = raised;
@@ -123,12 +137,21 @@ final class IdBlocks {
                 .exceptionallyCompose(Failures.ifOutdated(() -> reserve(session)));
     }
 
-    private long blocksOf(Bytes value) {
+    private static Op replacing(Key key, Optional<Entry> found, Bytes value) {
+        return found.isPresent()
+                ? new Op.Update(key, value, found.get().modRevision())
+                : new Op.Create(key, value, Op.Lifetime.PERSISTENT);
+    }
+
+    private static long blocksOf(Optional<Entry> found) {
         try {
-            return Long.parseLong(value.utf8().strip());
+            return found.flatMap(Entry::optionalValue)
+                    .map(value -> Long.parseLong(value.utf8().strip()))
+                    .orElse(0L);
         } catch (NumberFormatException e) {
             throw new IllegalStateException(
-                    "another program has changed " + key + "; delete it, and pass the highest id so far as the floor",
+                    "another program has changed " + found.orElseThrow().key()
+                            + "; delete it, and pass the highest id so far as the floor",
                     e);
         }
     }

@@ -23,6 +23,9 @@ public final class SharedValues {
     /** Where the generators of ids are. */
     public static final Key IDS = Key.of("/ids");
 
+    /** Where the copies of their floors are. Not below {@link #IDS}, so that one recursive deletion cannot remove both. */
+    private static final Key ID_FLOORS = Key.of("/id-floors");
+
     /** Leaves half of all numbers to the ids. The backend keeps a floor for ever, so that a mistake would end all generators. */
     private static final long MAX_FLOOR = Long.MAX_VALUE / 2;
 
@@ -56,6 +59,7 @@ public final class SharedValues {
         Key key = RecipeKeys.of(IDS, name);
         return generators.get(
                 new GeneratorId(key, floor),
-                () -> new ReservedIds(client, name, new IdBlocks(client.sessions(), key, floor)));
+                () -> new ReservedIds(
+                        client, name, new IdBlocks(client.sessions(), key, RecipeKeys.of(ID_FLOORS, name), floor)));
     }
 }

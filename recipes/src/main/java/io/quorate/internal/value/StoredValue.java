@@ -197,10 +197,11 @@ class StoredValue<T> implements AtomicValue<T> {
             }
             try {
                 return requireNonNull(codec.decode(value), "the codec returned null");
-            } catch (RuntimeException e) {
+            } catch (Exception e) {
                 throw new IllegalStateException(
                         printable("what is stored at " + key + " cannot be decoded as " + what + ": " + e.getMessage()
-                                + "; replace it by compareAndSet, or delete it"),
+                                + "; if another release wrote it, use a codec that reads both forms;"
+                                + " otherwise replace it by compareAndSet, or delete it"),
                         e);
             }
         }

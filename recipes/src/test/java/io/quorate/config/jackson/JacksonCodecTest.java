@@ -64,6 +64,25 @@ final class JacksonCodecTest {
     }
 
     @Test
+    void valueOfAnEarlierReleaseMayLackAProperty() {
+        @SuppressWarnings("unchecked") // Both codecs are for values, too.
+        ValueCodec<App> values = (ValueCodec<App>) codec;
+
+        assertThat(values.decode(Bytes.utf8("{\"name\": \"shop\"}")).pool()).isNull();
+        assertRefused("{\"name\": \"shop\"}", "pool");
+    }
+
+    /** An update by the older release would otherwise drop the property without notice. */
+    @Test
+    void valueOfALaterReleaseWithMorePropertiesIsRefused() {
+        @SuppressWarnings("unchecked") // Both codecs are for values, too.
+        ValueCodec<App> values = (ValueCodec<App>) codec;
+
+        assertThatThrownBy(() -> values.decode(Bytes.utf8("{\"name\": \"shop\", \"pool\": null, \"x\": 1}")))
+                .hasMessageContaining("x: unknown key");
+    }
+
+    @Test
     void documentIsDecodedHoweverAnEditorSavedIt() {
         String document = "{\r\n\"name\": \"Größe\",  \r\n\"pool\": {\"maxSize\": 3, \"hosts\": []}}  \r\n";
         for (Charset charset : List.of(UTF_8, UTF_16LE, UTF_16BE)) {

@@ -36,6 +36,7 @@ public abstract class IdContract extends RecipeContract {
 
     private static final String NAME = "shop/orders";
     private static final Key ENTRY = Key.of("/ids/shop~/orders");
+    private static final Key COPY = Key.of("/id-floors/shop~/orders");
 
     /** More than a block has. */
     private static final int MANY = IdGenerator.BLOCK_SIZE + 100;
@@ -144,6 +145,65 @@ public abstract class IdContract extends RecipeContract {
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("must be 0 to");
         }
+    }
+
+    @Test
+    void floorSurvivesTheDeletionOfTheEntry() {
+        fixture().require(Fault.DELETE_RAW);
+        long floor = 1_000_000_000_000_000L;
+        Quorate moved = open("moved");
+        long last = take(1, moved.idGenerator(NAME, floor));
+        await(moved.closeAsync());
+
+        for (Key deleted : List.of(ENTRY, COPY, Key.of("/ids"))) {
+            fixture().deleteRaw(deleted);
+
+            Quorate withoutFloor = open("new");
+            long next = take(1, withoutFloor.idGenerator(NAME));
+            assertThat(next).as("after %s was deleted", deleted).isGreaterThan(last);
+            last = next;
+            await(withoutFloor.closeAsync());
+        }
+    }
+
+    @Test
+    void runningClientRestoresTheCopyOfTheFloor() {
+        fixture().require(Fault.DELETE_RAW);
+        Quorate moved = open("moved");
+        IdGenerator generator = moved.idGenerator(NAME, 1_000_000_000_000_000L);
+        take(1, generator);
+
+        fixture().deleteRaw(COPY);
+        long last = take(3 * MANY, generator);
+        await(moved.closeAsync());
+        fixture().deleteRaw(ENTRY);
+
+        assertThat(take(1, open("new").idGenerator(NAME))).isGreaterThan(last);
+    }
+
+    /** An earlier release has stored the floor in the generator's entry only. */
+    @Test
+    void floorOfAnEarlierReleaseIsCopied() {
+        fixture().require(Fault.DELETE_RAW);
+        Quorate client = open("a");
+        await(session(client)
+                .commit(Commit.builder()
+                        .create(ENTRY, Bytes.utf8("1000000000000"))
+                        .build()));
+        long last = take(1, client.idGenerator(NAME));
+        await(client.closeAsync());
+
+        fixture().deleteRaw(ENTRY);
+
+        assertThat(last).isGreaterThan(1_000_000_000_000L * IdGenerator.BLOCK_SIZE);
+        assertThat(take(1, open("new").idGenerator(NAME))).isGreaterThan(last);
+    }
+
+    @Test
+    void lowerFloorOfARollbackChangesNothing() {
+        long last = take(1, open("new").idGenerator(NAME, 1_000_000_000_000_000L));
+
+        assertThat(take(1, open("old").idGenerator(NAME, 5_000))).isGreaterThan(last);
     }
 
     @Test

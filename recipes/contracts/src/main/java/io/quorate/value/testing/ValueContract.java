@@ -18,6 +18,7 @@ import io.quorate.value.AtomicValue;
 import io.quorate.value.AtomicValue.Versioned;
 import io.quorate.value.DistributedAtomicLong;
 import io.quorate.value.ValueCodec;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -321,6 +322,59 @@ public abstract class ValueContract extends RecipeContract {
                 .hasMessageContaining("must not be null");
 
         assertThat(await(value.getAsync()).revision()).isZero();
+    }
+
+    @Test
+    void valueOfAnotherReleaseIsNotOverwritten() {
+        AtomicValue<String> newer = text(open("new"));
+        AtomicValue<Integer> older = open("old")
+                .atomicValue(NAME, ValueCodec.of(n -> Bytes.utf8(n.toString()), ValueContract::parsedOrChecked), 0);
+        Watcher<Versioned<Integer>> watcher = older.watch();
+        await(newer.updateAndGetAsync(before -> "seven"));
+
+        assertThatThrownBy(() -> await(older.updateAndGetAsync(before -> before + 1)))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("another release");
+        assertThatThrownBy(await(watcher.awaitAsync(now -> now.revision() > 0))::value)
+                .isInstanceOf(IllegalStateException.class);
+        assertThat(await(newer.getAsync()).value()).isEqualTo("seven");
+
+        await(newer.updateAndGetAsync(before -> "7"));
+        long revision = await(newer.getAsync()).revision();
+        assertThat(await(watcher.awaitAsync(now -> now.revision() == revision)).value())
+                .isEqualTo(7);
+        assertThat(await(older.updateAndGetAsync(before -> before + 1))).isEqualTo(8);
+    }
+
+    /** Throws a checked exception for other text than digits, as a codec in Kotlin may. */
+    @SuppressWarnings("unchecked")
+    private static <E extends Exception> Integer parsedOrChecked(Bytes bytes) throws E {
+        if (!bytes.utf8().matches("[0-9]+")) {
+            throw (E) new IOException("no number");
+        }
+        return Integer.valueOf(bytes.utf8());
+    }
+
+    @Test
+    void hangingUpdateDoesNotKeepOthersOut() {
+        assumeRealTime();
+        DistributedAtomicLong number = number("a");
+        CompletableFuture<Void> hangs = new CompletableFuture<>();
+        CompletableFuture<Void> mayReturn = new CompletableFuture<>();
+        CompletableFuture<Long> doubled = number.updateAndGetAsync(before -> {
+            hangs.complete(null);
+            mayReturn.join();
+            return 2 * before;
+        });
+        await(hangs);
+        try {
+            assertThat(await(number.addAndGetAsync(1))).isOne();
+            assertThat(await(number("b").addAndGetAsync(2))).isEqualTo(3);
+        } finally {
+            mayReturn.complete(null);
+        }
+
+        assertThat(await(doubled)).isEqualTo(6);
     }
 
     @Test
