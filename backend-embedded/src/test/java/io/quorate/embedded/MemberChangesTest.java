@@ -222,6 +222,9 @@ class MemberChangesTest {
         PeerTrust trust = new PeerTrust(config, new SecureRandom(), () -> 0);
         assertThat(trust.identityOf(2, PeerAddress.parse("b:2"), recorded("", "")))
                 .isEqualTo("CN=second");
+        assertThat(trust.identityOf(3, PeerAddress.parse("shop_member_3:1"), recorded("", "")))
+                .as("a name as Docker Compose makes them")
+                .isEqualTo("shop_member_3");
         assertThat(trust.identityOf(3, PeerAddress.parse("c:1"), recorded("", "")))
                 .isEqualTo("c");
         assertThat(trust.identityOf(3, PeerAddress.parse("d:1"), recorded("c:1", "c")))

@@ -45,6 +45,16 @@ class ZooKeeperBackendProviderTest {
                 .isEqualTo(servers);
     }
 
+    /** Docker Compose makes such names, and {@link URI#getHost()} returns null for them. */
+    @ParameterizedTest
+    @ValueSource(strings = {"shop_zk_1:2181", "shop_zk_1", "shop_zk_1:2181,shop_zk_2.shop_default:2181"})
+    void uriMayNameHostsWithUnderscores(String servers) {
+        try (Backend backend = Backends.create("zookeeper://" + servers + "/shop")) {
+            assertThat(backend).isInstanceOf(ZooKeeperBackend.class);
+        }
+        assertThat(config("zookeeper://" + servers + "/shop").connectString()).isEqualTo(servers);
+    }
+
     @Test
     void uriNamesServersNamespaceAndDurations() {
         ZooKeeperOptions config = config(

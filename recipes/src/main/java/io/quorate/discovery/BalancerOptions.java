@@ -126,7 +126,7 @@ public final class BalancerOptions {
         }
 
         /**
-         * Sets the zone of this client. Calls go to instances in this zone; to others only if it has none, or all of them are ejected. By
+         * Sets the zone of this client. Calls go to instances in this zone; to others only if it has none, or more than half of them are ejected. By
          * default calls go to all instances.
          */
         public Builder zone(String value) {

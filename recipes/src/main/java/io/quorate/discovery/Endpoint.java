@@ -11,13 +11,16 @@ import java.util.regex.Pattern;
  *
  * <p>{@link #toString()} returns it as it stands in a URI: {@code "https://" + endpoint + "/orders"}.
  *
+ * <p>A host name may contain underscores, as the names of Docker Compose do. {@link java.net.URI#getHost()} returns
+ * {@code null} for such a name, and the JDK's {@code HttpClient} refuses it. Give that client the resolved address.
+ *
  * @param host a host name, or an IPv4 or IPv6 address, that callers on other machines can use
  * @param port 1 to 65535
  */
 public record Endpoint(String host, int port) {
 
     private static final int MAX_PORT = 65_535;
-    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9.-]{0,252}");
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.-]{0,252}");
     private static final Pattern IPV6 = Pattern.compile("[0-9A-Fa-f:][0-9A-Fa-f:.]{1,44}");
 
     /**

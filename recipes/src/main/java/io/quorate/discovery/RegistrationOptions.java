@@ -114,7 +114,8 @@ public final class RegistrationOptions {
 
         /**
          * Sets how long the instance stays registered after it has been closed, marked as one that takes no new calls; 0 to 1 hour, 5 seconds
-         * by default. Callers have this time to notice.
+         * by default. Callers have this time to notice. With a shorter time, {@code close()} still waits up to 2 seconds for the
+         * backend to confirm that the instance leaves.
          */
         public Builder drainTime(Duration value) {
             this.drainTime = value;

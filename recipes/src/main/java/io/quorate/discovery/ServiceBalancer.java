@@ -14,11 +14,12 @@ import org.jspecify.annotations.Nullable;
  * with fewer calls of this client in flight for its weight. It prefers instances in its own {@linkplain BalancerOptions#zone() zone}.
  *
  * <p><b>Failing instances.</b> An instance gets no calls for a while after several {@linkplain BalancerOptions#failuresToEject() consecutive
- * failures}; but never more than half of the instances at a time, because the others would have to do their work. If nothing listens at the
- * address of an instance, one failure is enough, and the limit does not apply.
+ * failures}. If nothing listens at its address, one failure is enough. At most half of the registered instances are ejected at a time, whatever the
+ * reason, because the others have to do their work.
  *
  * <p><b>Without the backend</b> the balancer keeps its instances. If more than half of them disappear within a minute although none was closed,
- * they may be cut off from the backend alone. The balancer then continues to call those that answer, and forgets the others after 10 minutes.
+ * they may be cut off from the backend alone. The balancer then continues to call those that answer for 10 minutes. After that it forgets them, because
+ * another service may have got their addresses. It keeps them longer only while it cannot reach the backend itself.
  *
  * <p>Safe for use by many threads.
  */

@@ -25,7 +25,7 @@ public interface ServiceRegistration extends AutoCloseable {
      * Takes this instance out of the service. Idempotent.
      *
      * <p>Callers that see the change send no new calls. The entry disappears after the {@linkplain RegistrationOptions#drainTime() drain
-     * time}, so that callers which are disconnected for a moment see that the instance has left and has not crashed. The future completes when
+     * time}, and callers that have missed this time still learn that the instance has left and has not crashed. The future completes when
      * the entry is gone or the session has ended; it never fails. Stop the server after that.
      */
     CompletableFuture<Void> closeAsync();

@@ -44,6 +44,9 @@ public final class RejoiningTicket {
     /** The confirmed value of the ticket. */
     private @Nullable Bytes written;
 
+    /** Completes when a ticket has the latest value. */
+    private CompletableFuture<Void> upToDate = new CompletableFuture<>();
+
     private boolean writing;
     private boolean ended;
     private @Nullable Session session;
@@ -146,13 +149,25 @@ public final class RejoiningTicket {
     /** Replaces the value, now and in all later tickets. */
     public void update(Bytes replacement) {
         value = replacement;
+        if (upToDate.isDone()) {
+            upToDate = new CompletableFuture<>();
+        }
         write();
+    }
+
+    /** Completes when the backend has confirmed the latest value. It never does if the ticket ends before that. */
+    public CompletableFuture<Void> whenWritten() {
+        return upToDate.copy();
     }
 
     private void write() {
         Ticket current = ticket;
         Session on = session;
-        if (writing || ended || current == null || on == null || Objects.equals(value, written)) {
+        if (writing || ended || current == null || on == null) {
+            return;
+        }
+        if (Objects.equals(value, written)) {
+            upToDate.complete(null);
             return;
         }
         writing = true;

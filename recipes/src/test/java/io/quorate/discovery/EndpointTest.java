@@ -15,6 +15,8 @@ final class EndpointTest {
             strings = {
                 "localhost",
                 "pay-7.shop.internal",
+                "shop_payments_1",
+                "_pay.shop_default",
                 "10.0.0.7",
                 "fd00::7",
                 "[fd00::7]",
@@ -44,7 +46,6 @@ final class EndpointTest {
                 "user@pay",
                 "pay?x",
                 "-pay",
-                "pay_7",
                 "p\u00e4y",
                 "pay\n",
                 "fe80::1%eth0",

@@ -74,9 +74,12 @@ record SampleServer(String uri, Duration sessionTimeout, List<AutoCloseable> par
 
     /** Returns the address of the server, or of the first of several. */
     InetSocketAddress address() {
-        URI first =
-                URI.create("zookeeper://" + URI.create(uri).getRawAuthority().split(",", 2)[0]);
-        return new InetSocketAddress(first.getHost(), first.getPort() < 0 ? DEFAULT_PORT : first.getPort());
+        // URI.getHost() returns null for a name with an underscore.
+        String first = URI.create(uri).getRawAuthority().split(",", 2)[0];
+        int colon = first.lastIndexOf(':');
+        return colon > first.lastIndexOf(']')
+                ? new InetSocketAddress(first.substring(0, colon), Integer.parseInt(first.substring(colon + 1)))
+                : new InetSocketAddress(first, DEFAULT_PORT);
     }
 
     /** Returns the same URI with another address in it. */

@@ -13,17 +13,26 @@ import io.quorate.group.Membership;
 import io.quorate.internal.Await;
 import io.quorate.internal.Client;
 import io.quorate.internal.group.QueueMembership;
+import io.quorate.spi.Session;
+import io.quorate.spi.internal.EscapingLogger;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
 
 /** A registration that is a membership in the group of the service. */
 public final class GroupRegistration implements ServiceRegistration {
 
+    private static final Logger log = EscapingLogger.of(GroupRegistration.class);
+
+    /** With a shorter drain time, {@code close()} still waits this long for the backend to confirm that the instance leaves. */
+    private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(2);
+
     private final Client client;
+    private final Key group;
     private final Endpoint endpoint;
     private final RegistrationOptions options;
-    private final Membership membership;
+    private final QueueMembership membership;
     private final AtomicBoolean closing = new AtomicBoolean();
 
     /** Completes when callers had the drain time to notice. */
@@ -33,6 +42,7 @@ public final class GroupRegistration implements ServiceRegistration {
 
     private GroupRegistration(Client client, String name, Key group, Endpoint endpoint, RegistrationOptions options) {
         this.client = client;
+        this.group = group;
         this.endpoint = requireNonNull(endpoint, "endpoint");
         this.options = options;
         this.membership =
@@ -85,14 +95,42 @@ public final class GroupRegistration implements ServiceRegistration {
             // Callers may see the entry before this client knows that it exists, but without a session there is none.
             boolean mayBeListed = client.sessions().openSession() != null;
             membership.update(ServiceNote.of(instance(true)));
-            Duration drainTime = options.drainTime();
-            if (mayBeListed && !drainTime.isZero()) {
-                Subscription unused = client.delays().insist(this::leave, drainTime);
+            if (mayBeListed) {
+                drain();
             } else {
                 leave();
             }
         }
         return gone.copy();
+    }
+
+    /** Leaves when the drain time is over and the {@link CloseMarker} is written. */
+    private void drain() {
+        Duration drainTime = options.drainTime();
+        CompletableFuture<Void> draining = membership.whenWritten();
+        CompletableFuture<Void> noticed = new CompletableFuture<>();
+        Subscription unused = client.delays().insist(() -> noticed.complete(null), drainTime);
+        Subscription timeout = client.delays()
+                .insist(
+                        () -> {
+                            draining.complete(null);
+                            drained.complete(null);
+                        },
+                        drainTime.compareTo(CONFIRMATION_TIMEOUT) > 0 ? drainTime : CONFIRMATION_TIMEOUT);
+        var unusedEnd = draining.thenCompose(done -> writeMarker())
+                .exceptionally(failure -> {
+                    log.info("Callers may take the end of the {} for a crash: {}", this, failure.getMessage());
+                    return null;
+                })
+                .runAfterBoth(noticed, () -> {
+                    timeout.close();
+                    leave();
+                });
+    }
+
+    private CompletableFuture<?> writeMarker() {
+        Session session = client.sessions().openSession();
+        return session == null ? CompletableFuture.completedFuture(null) : CloseMarker.write(session, group);
     }
 
     private void leave() {

@@ -16,6 +16,7 @@ import io.quorate.internal.Failures;
 import io.quorate.internal.LiveWatcher;
 import io.quorate.internal.StripedRandom;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
@@ -27,32 +28,38 @@ public final class LocalBalancer extends LiveWatcher<ServiceSnapshot> implements
 
     private final StripedRandom random;
     private final Peers peers;
+    private final CloseMarker marker;
     private volatile Subscription fileTimer = () -> {};
 
-    private LocalBalancer(Client client, String name, Key group, BalancerOptions options) {
-        super(client, "service", name, group, new ServiceProjection(group));
+    /** The revision of the current state if that comes from the last good file, otherwise 0. */
+    private long fileRevision;
+
+    private LocalBalancer(
+            Client client,
+            String name,
+            Key group,
+            BalancerOptions options,
+            CloseMarker marker,
+            Optional<ServiceFile> file) {
+        super(client, "service", name, group, new ServiceProjection(group, marker));
+        this.marker = marker;
         // Clients that start together must not make the same choices.
         this.random = new StripedRandom(
                 client.sessions().ticker().nanos() ^ client.ownerName().hashCode());
-        this.peers = new Peers(client, "service '" + name + "'", options);
+        this.peers =
+                new Peers(client, "service '" + name + "'", options, good -> file.ifPresent(kept -> kept.keep(good)));
     }
 
     /** Returns a balancer that has begun to read the instances. */
     public static ServiceBalancer start(Client client, String name, Key group, BalancerOptions options) {
-        LocalBalancer balancer = new LocalBalancer(client, name, group, options);
-        options.lastGoodFile().ifPresent(path -> {
-            ServiceFile file = new ServiceFile(path, name);
-            Subscription unused = balancer.onChange(change -> {
-                if (!balancer.peers.keepsMissing()) {
-                    file.keep(change.after());
-                }
-            });
-            balancer.fileTimer = client.delays()
-                    .insist(
-                            () -> client.callbackExecutor()
-                                    .execute(() -> file.read().ifPresent(balancer::beginWith)),
-                            options.patience());
-        });
+        Optional<ServiceFile> lastGood =
+                options.lastGoodFile().map(path -> new ServiceFile(path, name, client.callbackExecutor()));
+        LocalBalancer balancer = new LocalBalancer(client, name, group, options, new CloseMarker(group), lastGood);
+        lastGood.ifPresent(file -> balancer.fileTimer = client.delays()
+                .insist(
+                        () -> client.callbackExecutor()
+                                .execute(() -> file.read().ifPresent(balancer::beginWith)),
+                        options.patience()));
         balancer.begin();
         return balancer;
     }
@@ -61,7 +68,17 @@ public final class LocalBalancer extends LiveWatcher<ServiceSnapshot> implements
     protected void adopt(ServiceSnapshot state) {
         // The last good file serves only until the first state arrives.
         fileTimer.close();
-        peers.follow(state);
+        peers.follow(state, marker.showsCloseAfter(fileRevision));
+        fileRevision = state.origin() == ServiceSnapshot.Origin.LAST_GOOD_FILE ? state.revision() : 0;
+    }
+
+    /** Counts the outcome of a call. */
+    private void ended(Peer peer, @Nullable Throwable failure) {
+        if (failure == null && peer.isMissing() && age().compareTo(Peers.TOGETHER) > 0) {
+            // The instance may have registered again, which this client cannot see.
+            peers.keepLonger(peer);
+        }
+        peers.ended(peer, failure);
     }
 
     @Override
@@ -108,10 +125,10 @@ public final class LocalBalancer extends LiveWatcher<ServiceSnapshot> implements
         try {
             result = call.to(peer.endpoint());
         } catch (Throwable failure) {
-            peers.ended(peer, failure);
+            ended(peer, failure);
             throw failure;
         }
-        peers.ended(peer, null);
+        ended(peer, null);
         return result;
     }
 
@@ -145,13 +162,13 @@ public final class LocalBalancer extends LiveWatcher<ServiceSnapshot> implements
 
     @Override
     public Pick pick() {
-        return new Picked(peers, selection().choose(random.next()));
+        return new Picked(this, selection().choose(random.next()));
     }
 
     @Override
     public Pick pickFor(String key) {
         requireNonNull(key, "key");
-        return new Picked(peers, selection().chooseFor(key));
+        return new Picked(this, selection().chooseFor(key));
     }
 
     /** An instance whose call is in flight until it is settled. */
@@ -160,14 +177,14 @@ public final class LocalBalancer extends LiveWatcher<ServiceSnapshot> implements
         private static final AtomicIntegerFieldUpdater<Picked> SETTLED =
                 AtomicIntegerFieldUpdater.newUpdater(Picked.class, "settled");
 
-        private final Peers peers;
+        private final LocalBalancer balancer;
         private final Peer peer;
 
         @SuppressWarnings("UnusedVariable") // Through the updater.
         private volatile int settled;
 
-        Picked(Peers peers, Peer peer) {
-            this.peers = peers;
+        Picked(LocalBalancer balancer, Peer peer) {
+            this.balancer = balancer;
             this.peer = peer;
             peer.beginCall();
         }
@@ -189,7 +206,7 @@ public final class LocalBalancer extends LiveWatcher<ServiceSnapshot> implements
 
         private void settle(@Nullable Throwable failure) {
             if (SETTLED.compareAndSet(this, 0, 1)) {
-                peers.ended(peer, failure);
+                balancer.ended(peer, failure);
             }
         }
 

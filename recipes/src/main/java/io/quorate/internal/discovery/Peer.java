@@ -8,7 +8,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 
 /**
- * One instance of a service, as this client sees it.
+ * One registration of an instance, as this client sees it. An instance that registers again is another peer, so that it
+ * inherits neither the failures nor the calls in flight of its predecessor.
  *
  * <p>Each call counts itself here. The lock of {@link Peers} guards everything else.
  */
@@ -30,17 +31,25 @@ final class Peer {
     /** The ejections since the last success. */
     private final AtomicInteger ejections = new AtomicInteger();
 
+    /** Whether a later registration at its address was closed. It is then the entry of a process that has ended. */
+    private final boolean superseded;
+
     private Instance instance;
     private volatile boolean missing;
     private volatile boolean confirmed;
 
-    /** When there was a registration or an answer last. Kept up to date only while the registration is missing. */
-    private volatile long seenNanos;
+    /** When the time began for which it is kept without a registration. */
+    private volatile long keptSince;
 
     private boolean ejected;
     private long ejectedUntil;
 
     Peer(Instance instance) {
+        this(instance, false);
+    }
+
+    private Peer(Instance instance, boolean superseded) {
+        this.superseded = superseded;
         this.endpoint = instance.endpoint();
         this.hash = Selection.hashOf(endpoint.toString());
         this.instance = instance;
@@ -88,9 +97,9 @@ final class Peer {
         }
     }
 
-    /** Notes that it has answered although its registration is missing. */
-    void answered(long now) {
-        seenNanos = now;
+    /** Restarts the time for which it is kept without a registration. */
+    void keepFrom(long now) {
+        keptSince = now;
     }
 
     /** Returns the number of consecutive failures. */
@@ -104,22 +113,21 @@ final class Peer {
         return instance;
     }
 
-    void registered(Instance current) {
+    /** Returns the peer of the latest registration at this address: this one, unless the registration is another. */
+    Peer registered(Instance current) {
         if (current.registered() != instance.registered()) {
-            // It has probably restarted.
-            failures.set(0);
-            ejections.set(0);
-            ejected = false;
+            return new Peer(current, instance.draining() && current.registered() < instance.registered());
         }
         instance = current;
         missing = false;
+        return this;
     }
 
     /** Called if the registration is not there; returns whether that is unexpected. */
     boolean vanished(long now) {
-        if (!missing && !instance.draining()) {
+        if (!missing && !instance.draining() && !superseded) {
             missing = true;
-            seenNanos = now;
+            keptSince = now;
         }
         return missing;
     }
@@ -128,9 +136,9 @@ final class Peer {
         return missing;
     }
 
-    /** Returns for how many nanoseconds there has been neither a registration nor an answer. */
-    long silentNanos(long now) {
-        return now - seenNanos;
+    /** Returns for how many nanoseconds it has been kept without a registration. */
+    long keptNanos(long now) {
+        return now - keptSince;
     }
 
     // ---- ejection

@@ -12,13 +12,13 @@ import io.quorate.spi.internal.EscapingLogger;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.PortUnreachableException;
-import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Predicate;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +35,7 @@ final class Peers {
     /** Instances that vanish within this time count as having vanished together. */
     static final Duration TOGETHER = Duration.ofMinutes(1);
 
-    /** For how long an instance without a registration is kept after its last answer. */
+    /** For how long an instance without a registration is kept. Its answers do not count: another service may have its address. */
     static final Duration KEPT = Duration.ofMinutes(10);
 
     private static final Logger log = EscapingLogger.of(Peers.class);
@@ -45,18 +45,28 @@ final class Peers {
 
     private final String what;
     private final BalancerOptions options;
+    private final Consumer<ServiceSnapshot> lastGood;
     private final Ticker ticker;
     private final LaneTimer timer;
     private final ReentrantLock lock = new ReentrantLock();
     private final Map<Endpoint, Peer> all = new LinkedHashMap<>();
 
     /** Whether calls go to instances without a registration, because more than half are missing. */
-    private volatile boolean keepsMissing;
+    private boolean keepsMissing;
+
+    /** The latest registrations, until they are passed on as the last good ones. */
+    private @Nullable ServiceSnapshot unreported;
 
     private boolean closed;
     private volatile Selection selection = Selection.NONE;
 
-    Peers(Client client, String what, BalancerOptions options) {
+    /**
+     * Creates it without instances.
+     *
+     * @param lastGood receives the registrations unless missing instances are still called; must not block
+     */
+    Peers(Client client, String what, BalancerOptions options, Consumer<ServiceSnapshot> lastGood) {
+        this.lastGood = lastGood;
         this.what = what;
         this.options = options;
         this.ticker = client.sessions().ticker();
@@ -77,11 +87,6 @@ final class Peers {
     /** Returns the instances that share the calls at the moment. */
     Selection selection() {
         return selection;
-    }
-
-    /** Returns whether most instances disappeared a short time ago, so that the registrations are no good list to call. */
-    boolean keepsMissing() {
-        return keepsMissing;
     }
 
     /** Returns all instances that this client knows. */
@@ -105,52 +110,108 @@ final class Peers {
 
     // ---- registrations
 
-    /** Adopts the latest registrations. */
-    void follow(ServiceSnapshot snapshot) {
+    /**
+     * Adopts the latest registrations.
+     *
+     * @param afterClose whether an instance was closed since the previous snapshot. The instances that disappear now are then
+     *     not kept, because any of them may be that one
+     */
+    void follow(ServiceSnapshot snapshot, boolean afterClose) {
         Map<Endpoint, Instance> registered = new LinkedHashMap<>();
         // An instance that has restarted may be registered twice for a while. The later registration counts.
         snapshot.instances().forEach(instance -> registered.put(instance.endpoint(), instance));
         locked(() -> {
             long now = ticker.nanos();
             registered.forEach((endpoint, instance) -> {
-                Peer peer = all.computeIfAbsent(endpoint, unknown -> new Peer(instance));
-                peer.registered(instance);
+                Peer known = all.get(endpoint);
+                Peer peer = known == null ? new Peer(instance) : known.registered(instance);
+                all.put(endpoint, peer);
                 if (snapshot.origin() == ServiceSnapshot.Origin.BACKEND) {
                     peer.confirmed();
                 }
             });
-            // An address that only an old file has may belong to another service by now.
-            all.values()
-                    .removeIf(peer ->
-                            !registered.containsKey(peer.endpoint()) && (!peer.isConfirmed() || !peer.vanished(now)));
-            refresh();
+            List<Peer> gone = all.values().stream()
+                    .filter(peer -> !peer.isMissing() && !registered.containsKey(peer.endpoint()))
+                    .toList();
+            for (Peer peer : gone) {
+                // An address that only an old file has may belong to another service by now.
+                if (afterClose || !peer.isConfirmed() || !peer.vanished(now)) {
+                    all.remove(peer.endpoint());
+                }
+            }
+            unreported = snapshot;
+            refresh(gone.stream().anyMatch(Peer::isMissing));
         });
     }
 
-    /** Applies what the time has changed, and publishes the instances that calls may go to. */
+    /** Keeps a missing instance for the whole time again. */
+    void keepLonger(Peer peer) {
+        peer.keepFrom(ticker.nanos());
+    }
+
     private void refresh() {
+        refresh(false);
+    }
+
+    /**
+     * Applies what the time has changed, and publishes the instances that calls may go to.
+     *
+     * @param afterVanishing whether instances have just disappeared without being closed
+     */
+    private void refresh(boolean afterVanishing) {
         long now = ticker.nanos();
+        reviewMissing(now, afterVanishing);
+        reviewEjected(now);
+        selection = new Selection(preferred());
+        LongStream.concat(
+                        listed().filter(Peer::isEjected).mapToLong(peer -> peer.ejectedNanos(now)),
+                        listed().filter(Peer::isMissing).mapToLong(peer -> KEPT.toNanos() - peer.keptNanos(now)))
+                .min()
+                .ifPresentOrElse(next -> timer.set(Duration.ofNanos(next), this::refresh), timer::close);
+        ServiceSnapshot good = unreported;
+        if (good != null && !keepsMissing) {
+            unreported = null;
+            lastGood.accept(good);
+        }
+    }
+
+    /** Forgets missing instances whose time is over, and decides whether the others are called. */
+    private void reviewMissing(long now, boolean afterVanishing) {
         long patience = (keepsMissing ? KEPT : TOGETHER).toNanos();
-        all.values().removeIf(peer -> peer.isMissing() && peer.silentNanos(now) >= patience);
+        all.values().removeIf(peer -> peer.isMissing() && peer.keptNanos(now) >= patience);
         long missing = all.values().stream().filter(Peer::isMissing).count();
+        // An instance that has crashed alone does not return when the others are closed.
         boolean most =
-                missing > all.values().stream().filter(Peers::isRegistered).count();
+                (keepsMissing || afterVanishing) && missing > registered().count();
         if (most && !keepsMissing) {
             log.warn(
-                    "{} instances of {} have disappeared within a minute, which are most; those that answer are still called",
+                    "{} instances of {} have disappeared within a minute, which are most; those that answer are called for up to {}",
                     missing,
-                    what);
+                    what,
+                    KEPT);
         } else if (keepsMissing && !most) {
             all.values().removeIf(Peer::isMissing);
         }
         keepsMissing = most;
+    }
+
+    /** Ends the ejections whose time is over, and those that exceed the limit because other instances have left. */
+    private void reviewEjected(long now) {
         listed().filter(peer -> peer.isEjected() && peer.ejectedNanos(now) <= 0).forEach(Peer::readmit);
-        selection = new Selection(preferred());
-        LongStream.concat(
-                        listed().filter(Peer::isEjected).mapToLong(peer -> peer.ejectedNanos(now)),
-                        listed().filter(Peer::isMissing).mapToLong(peer -> KEPT.toNanos() - peer.silentNanos(now)))
-                .min()
-                .ifPresentOrElse(next -> timer.set(Duration.ofNanos(next), this::refresh), timer::close);
+        registered()
+                .filter(Peer::isEjected)
+                .sorted(Comparator.comparingLong(peer -> -peer.ejectedNanos(now)))
+                .skip(ejectionLimit())
+                .forEach(Peer::readmit);
+    }
+
+    /** Returns how many registered instances may be ejected at a time. */
+    private long ejectionLimit() {
+        return registered().count() / 2;
+    }
+
+    private Stream<Peer> registered() {
+        return all.values().stream().filter(Peers::isRegistered);
     }
 
     private static boolean isRegistered(Peer peer) {
@@ -161,17 +222,21 @@ final class Peers {
         return all.values().stream().filter(peer -> isRegistered(peer) || (peer.isMissing() && keepsMissing));
     }
 
-    /** Returns the instances to call: those that are not ejected, and in the own zone, as far as there are any. */
+    /** Returns the instances to call: those that are not ejected, and of the own zone unless most of that is ejected. */
     private List<Peer> preferred() {
-        List<Peer> healthy = preferred(listed().toList(), peer -> !peer.isEjected());
-        return options.zone().isEmpty()
-                ? healthy
-                : preferred(healthy, peer -> peer.instance().zone().equals(options.zone()));
+        List<Peer> near = listed().filter(peer ->
+                        options.zone().isPresent() && peer.instance().zone().equals(options.zone()))
+                .toList();
+        List<Peer> healthyNear = healthy(near.stream());
+        if (!near.isEmpty() && 2 * healthyNear.size() >= near.size()) {
+            return healthyNear;
+        }
+        List<Peer> healthy = healthy(listed());
+        return healthy.isEmpty() ? listed().toList() : healthy;
     }
 
-    private static List<Peer> preferred(List<Peer> peers, Predicate<Peer> condition) {
-        List<Peer> some = peers.stream().filter(condition).toList();
-        return some.isEmpty() ? peers : some;
+    private static List<Peer> healthy(Stream<Peer> peers) {
+        return peers.filter(peer -> !peer.isEjected()).toList();
     }
 
     // ---- outcomes
@@ -181,15 +246,12 @@ final class Peers {
         peer.endCall();
         if (failure == null) {
             peer.succeeded();
-            if (peer.isMissing()) {
-                peer.answered(ticker.nanos());
-            }
         } else if (isFailure(failure)) {
             int consecutive = peer.failed();
             boolean dead = peer.isMissing() || isUnreachable(failure);
             if (dead || consecutive >= options.failuresToEject()) {
                 try {
-                    locked(() -> eject(peer, dead, consecutive, failure));
+                    locked(() -> eject(peer, consecutive, failure));
                 } catch (Throwable e) {
                     // A failure whose text cannot be read, or a refused timer, must not hide from the caller why the
                     // call failed.
@@ -214,8 +276,7 @@ final class Peers {
         for (int depth = 0; cause != null && depth < DEEPEST_CAUSE; depth++) {
             if (cause instanceof ConnectException
                     || cause instanceof NoRouteToHostException
-                    || cause instanceof PortUnreachableException
-                    || cause instanceof UnknownHostException) {
+                    || cause instanceof PortUnreachableException) {
                 return true;
             }
             cause = cause.getCause();
@@ -223,13 +284,12 @@ final class Peers {
         return false;
     }
 
-    /** Ejects an instance, unless half of the instances are ejected and this one may still be alive. */
-    private void eject(Peer peer, boolean dead, int consecutive, Throwable failure) {
+    /** Ejects an instance, unless the limit is reached. The limit protects registered instances only. */
+    private void eject(Peer peer, int consecutive, Throwable failure) {
         if (peer.isEjected() || all.get(peer.endpoint()) != peer) {
             return;
         }
-        long ejected = listed().filter(Peer::isEjected).count();
-        if (!dead && 2 * (ejected + 1) > listed().count()) {
+        if (!peer.isMissing() && registered().filter(Peer::isEjected).count() >= ejectionLimit()) {
             return;
         }
         Duration time = peer.eject(ticker.nanos(), options.ejectionTime());

@@ -1,9 +1,12 @@
 package io.quorate.internal.discovery;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.Bytes;
 import io.quorate.discovery.ServiceSnapshot;
 import io.quorate.discovery.ServiceSnapshot.Instance;
 import io.quorate.internal.LastGoodFile;
+import io.quorate.internal.SerialExecutor;
 import io.quorate.spi.internal.EscapingLogger;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -14,6 +17,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** Keeps the latest instances of a service in a file. A file that cannot be used is logged, and the balancer works without it. */
@@ -24,16 +30,25 @@ final class ServiceFile {
     private final LastGoodFile file;
     private final String name;
 
-    ServiceFile(Path path, String name) {
+    /** Not the executor of the balancer's listeners, which may hang. */
+    private final Executor writer;
+
+    private final AtomicReference<@Nullable ServiceSnapshot> unwritten = new AtomicReference<>();
+
+    ServiceFile(Path path, String name, Executor executor) {
         this.file = new LastGoodFile(path, "service", name);
         this.name = name;
+        this.writer = new SerialExecutor("the last good file of service '" + name + "'", executor);
     }
 
-    /** Replaces the file, if the instances come from the backend. */
+    /** Replaces the file soon, if the instances come from the backend. Does not block. */
     void keep(ServiceSnapshot snapshot) {
-        if (snapshot.origin() != ServiceSnapshot.Origin.BACKEND) {
-            return;
+        if (snapshot.origin() == ServiceSnapshot.Origin.BACKEND && unwritten.getAndSet(snapshot) == null) {
+            writer.execute(() -> write(requireNonNull(unwritten.getAndSet(null))));
         }
+    }
+
+    private void write(ServiceSnapshot snapshot) {
         try {
             file.write(format(snapshot));
         } catch (IOException | RuntimeException e) {
@@ -67,14 +82,21 @@ final class ServiceFile {
         return bytes.toByteArray();
     }
 
-    private static ServiceSnapshot parse(byte[] content) throws IOException {
+    private ServiceSnapshot parse(byte[] content) throws IOException {
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(content));
         long revision = in.readLong();
         List<Instance> instances = new ArrayList<>();
+        int invalid = 0;
         while (in.available() > 0) {
             long registered = in.readLong();
-            instances.add(ServiceNote.read(Bytes.utf8(in.readUTF()), registered));
+            try {
+                instances.add(ServiceNote.read(Bytes.utf8(in.readUTF()), registered));
+            } catch (IllegalArgumentException e) {
+                // A later release may have written it.
+                log.warn("Skipped a kept instance of service '{}': {}", name, e.getMessage());
+                invalid++;
+            }
         }
-        return new ServiceSnapshot(revision, ServiceSnapshot.Origin.LAST_GOOD_FILE, instances, 0);
+        return new ServiceSnapshot(revision, ServiceSnapshot.Origin.LAST_GOOD_FILE, instances, invalid);
     }
 }

@@ -23,6 +23,7 @@ final class ServiceProjection implements Projection<ServiceSnapshot> {
 
     private final Key group;
     private final GroupProjection members;
+    private final CloseMarker marker;
 
     /** The instances by member, so that each entry is read, and reported, once. */
     private final Map<GroupSnapshot.Member, Optional<Instance>> read = new HashMap<>();
@@ -30,7 +31,9 @@ final class ServiceProjection implements Projection<ServiceSnapshot> {
     private @Nullable GroupSnapshot latestMembers;
     private ServiceSnapshot latest = empty();
 
-    ServiceProjection(Key group) {
+    /** Creates a projection that also keeps the marker up to date. */
+    ServiceProjection(Key group, CloseMarker marker) {
+        this.marker = marker;
         this.group = group;
         this.members = new GroupProjection(group);
     }
@@ -42,6 +45,7 @@ final class ServiceProjection implements Projection<ServiceSnapshot> {
 
     @Override
     public ServiceSnapshot apply(WatchBatch batch) {
+        marker.apply(batch);
         GroupSnapshot now = members.apply(batch);
         if (!now.equals(latestMembers)) {
             latestMembers = now;

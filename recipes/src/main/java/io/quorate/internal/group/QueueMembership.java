@@ -42,7 +42,7 @@ public final class QueueMembership implements Membership {
      * @param kind what the members form, in a word, such as {@code group}
      * @throws TooLargeException if the data is too large
      */
-    public static Membership join(Client client, String kind, String name, Key queue, Bytes data) {
+    public static QueueMembership join(Client client, String kind, String name, Key queue, Bytes data) {
         QueueMembership membership = new QueueMembership(client, kind, name, queue, data);
         membership.registration = client.openRecipes().add(() -> {
             membership.close();
@@ -82,6 +82,13 @@ public final class QueueMembership implements Membership {
             throw client.openRecipes().closedException(toString());
         }
         flow.execute(() -> ticket.update(note));
+    }
+
+    /** Completes when the backend has confirmed the latest data. It never does if the membership is closed before that. */
+    public CompletableFuture<Void> whenWritten() {
+        CompletableFuture<Void> written = new CompletableFuture<>();
+        flow.execute(() -> ticket.whenWritten().thenAccept(written::complete));
+        return written;
     }
 
     @Override

@@ -172,10 +172,7 @@ enum RecipeBug {
     /** Callers use instances that are about to leave. */
     DRAINING_INSTANCE_IS_CALLED(Source.PEERS, "!peer.isMissing() && !peer.instance().draining()", "!peer.isMissing()"),
     /** A caller never removes an instance. */
-    FORMER_INSTANCES_ARE_CALLED(
-            Source.PEERS,
-            "!registered.containsKey(peer.endpoint()) && (!peer.isConfirmed() || !peer.vanished(now))",
-            "false"),
+    FORMER_INSTANCES_ARE_CALLED(Source.PEERS, "!peer.isMissing() && !registered.containsKey(peer.endpoint())", "false"),
 
     // ---- shards
 

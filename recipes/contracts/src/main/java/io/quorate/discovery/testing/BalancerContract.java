@@ -166,10 +166,8 @@ abstract class BalancerContract extends RecipeContract {
         for (int i = 0; i < 100; i++) {
             payments.pick().failed(new ConnectException("Connection refused"));
         }
-        assertThat(payments.view()).allMatch(View::ejected);
-        assertThat(picked(payments, 50))
-                .as("if none can be reached, all are tried")
-                .hasSize(3);
+        assertThat(payments.view()).filteredOn(View::ejected).hasSize(1);
+        assertThat(picked(payments, 50)).hasSize(2);
         await(instances.closeAsync());
     }
 
@@ -203,11 +201,15 @@ abstract class BalancerContract extends RecipeContract {
     }
 
     private static void failNextCallTo(int port, ServiceBalancer payments) {
+        pickOf(port, payments).failed(new IOException("status 500"));
+    }
+
+    /** Makes calls that succeed until one goes to the port, and leaves that one in flight. */
+    static Pick pickOf(int port, ServiceBalancer payments) {
         for (int i = 0; i < 1_000; i++) {
             Pick pick = payments.pick();
             if (pick.endpoint().port() == port) {
-                pick.failed(new IOException("status 500"));
-                return;
+                return pick;
             }
             pick.close();
         }

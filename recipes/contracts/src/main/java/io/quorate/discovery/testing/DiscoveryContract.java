@@ -21,8 +21,6 @@ import io.quorate.spi.testing.Fault;
 import io.quorate.spi.testing.VirtualTime;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +30,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Contract of service discovery, for every backend.
@@ -40,11 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>A backend's test module extends this class and supplies a fixture. An instance that crashes is a session with a
  * registration that no client renews.
  */
-public abstract class DiscoveryContract extends BalancerContract {
-
-    @TempDir
-    @SuppressWarnings("NullAway.Init")
-    Path directory;
+public abstract class DiscoveryContract extends DeploymentContract {
 
     // ---- the list
 
@@ -260,15 +253,6 @@ public abstract class DiscoveryContract extends BalancerContract {
                 .isTrue();
     }
 
-    private static boolean contains(Path file, String text) {
-        try {
-            return Files.exists(file)
-                    && Files.readString(file, StandardCharsets.ISO_8859_1).contains(text);
-        } catch (IOException e) {
-            return false;
-        }
-    }
-
     @Test
     void massExpiryKeepsInstancesAsLastResort() throws Exception {
         ServiceBalancer payments = open("caller").watchService(NAME);
@@ -283,13 +267,11 @@ public abstract class DiscoveryContract extends BalancerContract {
         assertThat(picked(payments, 100)).containsOnlyKeys(1, 2, 3, 4, 5);
         if (fixture().virtualTime().isPresent()) {
             VirtualTime time = fixture().virtualTime().get();
-            for (int minute = 0; minute < 30; minute++) {
+            for (int minute = 0; minute < 9; minute++) {
                 time.advance(Duration.ofMinutes(1));
-                assertThat(picked(payments, 100))
-                        .as("instances that answer stay")
-                        .containsOnlyKeys(1, 2, 3, 4, 5);
+                assertThat(picked(payments, 100)).as("they stay for 10 minutes").containsOnlyKeys(1, 2, 3, 4, 5);
             }
-            time.advance(Duration.ofMinutes(11));
+            time.advance(Duration.ofMinutes(2));
             assertThat(ports(payments.view())).containsExactly(4, 5);
         }
         await(stable.closeAsync());

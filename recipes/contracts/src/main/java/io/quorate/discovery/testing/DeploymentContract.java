@@ -1,0 +1,390 @@
+package io.quorate.discovery.testing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.Bytes;
+import io.quorate.Quorate;
+import io.quorate.discovery.BalancerOptions;
+import io.quorate.discovery.Endpoint;
+import io.quorate.discovery.NoInstanceException;
+import io.quorate.discovery.RegistrationOptions;
+import io.quorate.discovery.ServiceBalancer;
+import io.quorate.discovery.ServiceBalancer.Pick;
+import io.quorate.discovery.ServiceBalancer.View;
+import io.quorate.discovery.ServiceRegistration;
+import io.quorate.spi.Session;
+import io.quorate.spi.SessionState;
+import io.quorate.spi.testing.Fault;
+import io.quorate.spi.testing.VirtualTime;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Contract of service discovery during deployments, restarts and outages. Part of {@link DiscoveryContract}. */
+abstract class DeploymentContract extends BalancerContract {
+
+    private static final RegistrationOptions AT_ONCE =
+            RegistrationOptions.builder().drainTime(Duration.ZERO).build();
+
+    @TempDir
+    @SuppressWarnings("NullAway.Init")
+    Path directory;
+
+    // ---- callers that do not see an instance drain
+
+    @Test
+    void instanceWithoutDrainTimeIsNotKept() {
+        ServiceBalancer payments = open("caller").watchService(NAME);
+        for (int port = 1; port <= 4; port++) {
+            Quorate client = open("a");
+            ServiceRegistration only = client.registerService(NAME, endpoint(port), AT_ONCE);
+            listed(payments, port);
+
+            await(port % 2 == 0 ? only.closeAsync() : client.closeAsync());
+
+            eventually(() -> payments.current().instances().isEmpty(), "the entry is gone");
+            assertThatThrownBy(payments::pick).isInstanceOf(NoInstanceException.class);
+        }
+    }
+
+    @Test
+    void callerThatMissedTheDrainKeepsNoInstance() {
+        fixture().require(Fault.CUT);
+        Quorate caller = open("caller");
+        ServiceBalancer payments = caller.watchService(NAME);
+        Quorate leaving = open("a");
+        leaving.registerService(NAME, endpoint(1), BRIEF);
+        listed(payments, 1);
+        leaving.registerService(NAME, endpoint(2), BRIEF);
+        listed(payments, 1, 2);
+        Session session = session(caller);
+        fixture().cut(session);
+        eventually(() -> session.state() != SessionState.CONNECTED, "the caller is cut off");
+
+        await(leaving.closeAsync());
+        fixture().restore(session);
+
+        eventually(() -> payments.current().instances().isEmpty(), "the caller sees the latest state");
+        assertThat(payments.view()).isEmpty();
+    }
+
+    @Test
+    void earlierCloseDoesNotEndTheLastResort() {
+        ServiceBalancer payments = open("caller").watchService(NAME);
+        Session cutOff = crashable(1);
+        ServiceRegistration leaving = open("a").registerService(NAME, endpoint(2), AT_ONCE);
+        listed(payments, 1, 2);
+        await(leaving.closeAsync());
+        eventually(() -> payments.current().instances().size() == 1, "the entry is gone");
+
+        await(cutOff.closeAsync());
+
+        listed(payments);
+        assertThat(picked(payments, 10)).containsOnlyKeys(1);
+    }
+
+    @Test
+    void crashedInstanceDoesNotReturnWhenOthersClose() {
+        ServiceBalancer payments = open("caller").watchService(NAME);
+        Session crashed = crashable(1);
+        ServiceRegistration last = open("a").registerService(NAME, endpoint(2), BRIEF);
+        listed(payments, 1, 2);
+        await(crashed.closeAsync());
+        listed(payments, 2);
+
+        await(last.closeAsync());
+
+        listed(payments);
+        assertThat(payments.view()).isEmpty();
+    }
+
+    @Test
+    void closeEndsInTimeIfTheBackendHangs() {
+        fixture().require(Fault.HANG);
+        VirtualTime time = virtualTime();
+        Quorate client = open("a", Duration.ofSeconds(30));
+        ServiceBalancer payments = open("caller").watchService(NAME);
+        ServiceRegistration only = client.registerService(NAME, endpoint(1), AT_ONCE);
+        listed(payments, 1);
+        Session session = session(client);
+        fixture().hang(session);
+
+        CompletableFuture<Void> closed = client.closeAsync();
+        time.advance(Duration.ofSeconds(3));
+
+        assertThat(only.state()).isEqualTo(new ServiceRegistration.State.Closed());
+        assertThatThrownBy(() -> await(client.session())).hasMessageContaining("closed");
+        fixture().restore(session);
+        await(closed);
+    }
+
+    // ---- restarts before the old session has ended
+
+    @Test
+    void restartedInstanceHasOnlyItsNewWeight() {
+        ServiceBalancer payments = open("caller").watchService(NAME);
+        Session crashed = crashable(1, 2);
+
+        open("crashing")
+                .registerService(NAME, endpoint(1), BRIEF.toBuilder().weight(25).build());
+
+        listed(payments, 1, 2, 1);
+        assertThat(picked(payments, 5_000).get(1)).isBetween(800, 1_200);
+        await(crashed.closeAsync());
+    }
+
+    @Test
+    void restartedInstanceInheritsNoFailures() {
+        ServiceBalancer payments = open("caller").watchService(NAME);
+        Session crashed = crashable(1, 2);
+        listed(payments, 1, 2);
+        Pick hanging = pickOf(1, payments);
+        Pick other = pickOf(2, payments);
+        pickOf(1, payments).failed(new ConnectException("Connection refused"));
+        other.close();
+        assertThat(picked(payments, 50)).containsOnlyKeys(2);
+
+        open("crashing").registerService(NAME, endpoint(1), BRIEF);
+        listed(payments, 1, 2, 1);
+
+        assertThat(picked(payments, 100).get(1)).as("the old call is no load").isGreaterThan(20);
+        hanging.failed(new ConnectException("Connection timed out"));
+        assertThat(payments.view()).noneMatch(View::ejected);
+        await(crashed.closeAsync());
+    }
+
+    @Test
+    void drainingEntryDoesNotHideItsSuccessor() {
+        ServiceBalancer payments = open("caller").watchService(NAME);
+        Session killed = crashable();
+        await(killed.enqueue(QUEUE, "m", Bytes.utf8(entry(1).replace("draining=false", "draining=true"))));
+
+        open("crashing").registerService(NAME, endpoint(1), BRIEF);
+
+        listed(payments, 1);
+        assertThat(picked(payments, 10)).containsOnlyKeys(1);
+        await(killed.closeAsync());
+        eventually(() -> payments.current().instances().size() == 1, "the old entry is gone");
+        assertThat(payments.view()).singleElement().matches(view -> !view.missing());
+    }
+
+    @Test
+    void predecessorOfAClosedInstanceIsNotKept() {
+        ServiceBalancer payments = open("caller").watchService(NAME);
+        Session crashed = crashable(1);
+        ServiceRegistration restarted = open("crashing").registerService(NAME, endpoint(1), AT_ONCE);
+        listed(payments, 1, 1);
+        await(restarted.closeAsync());
+        eventually(() -> payments.current().instances().size() == 1, "only the old entry is left");
+
+        await(crashed.closeAsync());
+
+        listed(payments);
+        assertThat(payments.view()).isEmpty();
+    }
+
+    // ---- the bounds of protections
+
+    /** Another service may have got the address, so an answer proves nothing. */
+    @Test
+    void vanishedInstanceIsForgottenAlthoughItAnswers() {
+        VirtualTime time = virtualTime();
+        Path file = directory.resolve("payments.last-good");
+        ServiceBalancer payments = open("caller")
+                .watchService(NAME, DEFAULTS.toBuilder().lastGoodFile(file).build());
+        Session killed = crashable(1);
+        listed(payments, 1);
+        await(killed.closeAsync());
+        listed(payments);
+
+        for (int minute = 0; minute < 9; minute++) {
+            time.advance(Duration.ofMinutes(1));
+            assertThat(picked(payments, 1)).containsOnlyKeys(1);
+        }
+        assertThat(contains(file, "port=1")).isTrue();
+        time.advance(Duration.ofSeconds(61));
+
+        assertThatThrownBy(payments::pick).isInstanceOf(NoInstanceException.class);
+        assertThat(contains(file, "port=1")).as("the file forgets it, too").isFalse();
+    }
+
+    @Test
+    void vanishedInstanceStaysWhileTheBackendIsDown() {
+        fixture().require(Fault.STOP_SERVICE);
+        VirtualTime time = virtualTime();
+        ServiceBalancer payments = open("caller").watchService(NAME);
+        Session cutOff = crashable(1);
+        listed(payments, 1);
+        await(cutOff.closeAsync());
+        listed(payments);
+
+        fixture().stopService();
+        for (int i = 0; i < 4; i++) {
+            time.advance(Duration.ofMinutes(3));
+            assertThat(picked(payments, 1)).containsOnlyKeys(1);
+        }
+        fixture().startService();
+
+        eventually(payments::isConnected, "the list is up to date again");
+        time.advance(Duration.ofMinutes(10));
+        assertThat(payments.view()).isEmpty();
+    }
+
+    @Test
+    void faultOfTheCallerEjectsAtMostHalf() {
+        ServiceBalancer payments = open("caller").watchService(NAME);
+        int[] ports = IntStream.rangeClosed(1, 10).toArray();
+        Session instances = crashable(ports);
+        listed(payments, ports);
+
+        for (int i = 0; i < 4; i++) {
+            payments.pick().failed(new UnknownHostException("Temporary failure in name resolution"));
+        }
+        assertThat(payments.view())
+                .as("a lookup says nothing about an instance")
+                .noneMatch(View::ejected);
+        for (int i = 0; i < 200; i++) {
+            payments.pick().failed(i < 100 ? new UnknownHostException() : new ConnectException("No network"));
+        }
+
+        assertThat(payments.view()).filteredOn(View::ejected).hasSize(5);
+        assertThat(picked(payments, 500)).hasSize(5);
+        await(instances.closeAsync());
+    }
+
+    @Test
+    void limitOfEjectionsHoldsWhenInstancesLeave() {
+        ServiceBalancer payments = open("caller").watchService(NAME);
+        Session staying = crashable(1, 2, 3, 4, 5);
+        Session leaving = crashable(6, 7, 8);
+        listed(payments, 1, 2, 3, 4, 5, 6, 7, 8);
+        for (int port = 1; port <= 4; port++) {
+            pickOf(port, payments).failed(new ConnectException("Connection refused"));
+        }
+
+        await(leaving.closeAsync());
+
+        listed(payments, 1, 2, 3, 4, 5);
+        assertThat(picked(payments, 200)).hasSize(3).containsKey(5);
+        await(staying.closeAsync());
+    }
+
+    @Test
+    void otherZonesHelpIfMostOfAZoneIsEjected() {
+        ServiceBalancer payments =
+                open("caller").watchService(NAME, DEFAULTS.toBuilder().zone("b").build());
+        Session instances = crashable(4, 5, 6);
+        for (int port = 1; port <= 3; port++) {
+            await(instances.enqueue(QUEUE, "m", Bytes.utf8(entry(port) + "zone=b\n")));
+        }
+        listed(payments, 4, 5, 6, 1, 2, 3);
+
+        pickOf(1, payments).failed(new ConnectException("Connection refused"));
+        assertThat(picked(payments, 200)).containsOnlyKeys(2, 3);
+        pickOf(2, payments).failed(new ConnectException("Connection refused"));
+
+        assertThat(picked(payments, 200)).containsOnlyKeys(3, 4, 5, 6);
+        await(instances.closeAsync());
+    }
+
+    @Test
+    void hostWithUnderscoreIsCalled() {
+        Quorate client = open("a");
+        ServiceBalancer payments = client.watchService(NAME);
+
+        client.registerService(NAME, new Endpoint("shop_payments_1", 1), BRIEF);
+
+        listed(payments, 1);
+        assertThat(payments.call(Endpoint::toString)).isEqualTo("shop_payments_1:1");
+    }
+
+    // ---- other releases, and user code
+
+    /** The test writes the format itself, because later releases must be able to read it. */
+    @Test
+    void lastGoodFileOfAnotherReleaseIsUsed() throws IOException, NoSuchAlgorithmException {
+        fixture().require(Fault.STOP_SERVICE);
+        VirtualTime unused = virtualTime();
+        String note = entry(1).substring("crashing\n".length());
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (DataOutputStream out = new DataOutputStream(bytes)) {
+            out.writeUTF("quorate last good service 1");
+            out.writeUTF(NAME);
+            out.writeLong(7);
+            for (String each : List.of(
+                    note, note.replace("instance 1", "instance 2"), note.replace("port=1", "port=2") + "tls=true\n")) {
+                out.writeLong(5);
+                out.writeUTF(each);
+            }
+            out.write(MessageDigest.getInstance("SHA-256").digest(bytes.toByteArray()));
+        }
+        Path file = Files.write(Files.createTempFile(directory, "payments", ""), bytes.toByteArray());
+        fixture().stopService();
+
+        ServiceBalancer payments = openLazily("caller")
+                .watchService(NAME, DEFAULTS.toBuilder().lastGoodFile(file).build());
+
+        listed(payments, 1, 2);
+        assertThat(payments.current().invalid()).isOne();
+        fixture().startService();
+        listed(payments);
+        assertThat(payments.view()).as("only the file has listed them").isEmpty();
+    }
+
+    @Test
+    void hangingListenerStopsNeitherCallsNorTheFile() {
+        assumeRealTime();
+        Path file = directory.resolve("payments.last-good");
+        BalancerOptions options = DEFAULTS.toBuilder().lastGoodFile(file).build();
+        ServiceBalancer payments = open("caller").watchService(NAME, options);
+        CompletableFuture<Void> hangs = new CompletableFuture<>();
+        CompletableFuture<Void> mayReturn = new CompletableFuture<>();
+        payments.onChange(change -> {
+            hangs.complete(null);
+            mayReturn.join();
+        });
+        await(hangs);
+        try {
+            Session instances = crashable(1);
+
+            eventually(() -> contains(file, "port=1"), "the file has the instance");
+            listed(payments, 1);
+            assertThat(picked(payments, 10)).containsOnlyKeys(1);
+            await(instances.closeAsync());
+        } finally {
+            mayReturn.complete(null);
+        }
+    }
+
+    // ---- short forms
+
+    /** Returns the virtual time, or skips the test. */
+    private VirtualTime virtualTime() {
+        Assumptions.assumeTrue(fixture().virtualTime().isPresent(), "it takes too long in real time");
+        return fixture().virtualTime().orElseThrow();
+    }
+
+    static boolean contains(Path file, String text) {
+        try {
+            return Files.exists(file)
+                    && Files.readString(file, StandardCharsets.ISO_8859_1).contains(text);
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}
