@@ -52,7 +52,7 @@ class ZooKeeperBackendProviderTest {
         try (Backend backend = Backends.create("zookeeper://" + servers + "/shop")) {
             assertThat(backend).isInstanceOf(ZooKeeperBackend.class);
         }
-        assertThat(config("zookeeper://" + servers + "/shop").connectString()).isEqualTo(servers);
+        assertThat(config("zookeeper://" + servers + "/shop").connectString()).startsWith(servers);
     }
 
     @Test

@@ -3,7 +3,9 @@ package io.quorate.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.net.MalformedURLException;
 import java.net.URI;
+import java.net.URL;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -15,8 +17,6 @@ final class EndpointTest {
             strings = {
                 "localhost",
                 "pay-7.shop.internal",
-                "shop_payments_1",
-                "_pay.shop_default",
                 "10.0.0.7",
                 "fd00::7",
                 "[fd00::7]",
@@ -60,6 +60,15 @@ final class EndpointTest {
             })
     void hostThatCallersCannotUseIsRefused(String host) {
         assertThatThrownBy(() -> new Endpoint(host, 8443)).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"shop_payments_1", "pay.shop_default", "_pay"})
+    void hostMayContainUnderscores(String host) throws MalformedURLException {
+        URL url = URI.create("https://" + new Endpoint(host, 8443) + "/orders").toURL();
+
+        assertThat(url.getHost()).isEqualTo(host);
+        assertThat(url.getPort()).isEqualTo(8443);
     }
 
     @ParameterizedTest

@@ -9,13 +9,16 @@ import io.quorate.group.GroupSnapshot;
 import io.quorate.group.Membership;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Clients that join a group, change their data and leave. Each has a watcher, and an operator may remove members.
  *
  * <p>N15: each snapshot of a watcher has exactly the members at its revision, and revisions increase. After the faults,
- * the group has one entry with the latest data for each open membership, and all watchers see it.
+ * the group has one entry with the latest data for each open membership, and all watchers and listeners see it.
  */
 final class GroupWorkload implements Workload {
 
@@ -50,12 +53,23 @@ final class GroupWorkload implements Workload {
         private final RecipeClient client;
         private final Watcher<GroupSnapshot> watcher;
         private final List<Member> members = new ArrayList<>();
+
+        /** The members that the listener knows from the differences alone. */
+        private final Set<Long> listed = new HashSet<>();
+
         private long lastSeen;
 
         Instance(RecipeClient client) {
             this.client = client;
             this.watcher = client.quorate().watchGroup(NAME);
-            var unused = watcher.onChange(change -> seen(change.after()));
+            var unused = watcher.onChange(change -> {
+                seen(change.after());
+                change.after().leftSince(change.before()).forEach(member -> listed.remove(member.joined()));
+                change.after().joinedSince(change.before()).forEach(member -> listed.add(member.joined()));
+                if (client.userCode() == RecipeClient.UserCode.FAILS) {
+                    throw new IllegalStateException("the user's listener fails");
+                }
+            });
         }
 
         private void seen(GroupSnapshot snapshot) {
@@ -73,15 +87,21 @@ final class GroupWorkload implements Workload {
             }
         }
 
+        boolean knowsAllMembers() {
+            return listed.equals(watcher.current().members().stream()
+                    .map(GroupSnapshot.Member::joined)
+                    .collect(Collectors.toSet()));
+        }
+
         void actLater() {
             client.later(400, this::act);
         }
 
         private void act() {
-            if (engine.areFaultsOver()) {
+            if (engine.areFaultsOver() || client.isClosing()) {
                 return;
             }
-            String data = "data " + ++updates;
+            String data = "data " + ++updates + " of release " + client.release();
             if (members.isEmpty() || (members.size() < 3 && client.random().chance(0.3))) {
                 client.trace(() -> "joins with " + data);
                 members.add(new Member(client.quorate().joinGroup(NAME, Bytes.utf8(data)), data));
@@ -101,12 +121,17 @@ final class GroupWorkload implements Workload {
     }
 
     @Override
+    public boolean knowsDeployments() {
+        return true;
+    }
+
+    @Override
     public void join(RecipeClient client) {
         Instance instance = new Instance(client);
         instances.add(instance);
         client.soon(instance::act);
         if (hasOperator) {
-            client.repeat(2_000, () -> !engine.areFaultsOver(), () -> truth.removeSome(client));
+            client.repeat(2_000, () -> !engine.areFaultsOver() && !client.isClosing(), () -> truth.removeSome(client));
         }
     }
 
@@ -117,9 +142,10 @@ final class GroupWorkload implements Workload {
 
     @Override
     public boolean hasProgressed() {
+        check();
         List<String> expected = new ArrayList<>();
         for (Instance instance : instances) {
-            instance.members.forEach(member -> expected.add(instance.client.name() + "\n" + member.data));
+            instance.members.forEach(member -> expected.add(instance.client.instanceName() + "\n" + member.data));
         }
         List<String> committed = committed(engine.committedIndex());
         List<String> data = new ArrayList<>();
@@ -127,7 +153,8 @@ final class GroupWorkload implements Workload {
         return data.stream().sorted().toList().equals(expected.stream().sorted().toList())
                 && instances.stream()
                         .allMatch(instance -> instance.watcher.isConnected()
-                                && described(instance.watcher.current()).equals(committed));
+                                && described(instance.watcher.current()).equals(committed)
+                                && instance.knowsAllMembers());
     }
 
     @Override

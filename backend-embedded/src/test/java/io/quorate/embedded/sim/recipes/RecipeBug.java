@@ -168,7 +168,18 @@ enum RecipeBug {
     // ---- service discovery
 
     /** An instance that closes looks like a crashed one. */
-    GOODBYE_IS_NOT_SAID(Source.REGISTRATION, "membership.update(ServiceNote.of(instance(true)));", ""),
+    GOODBYE_IS_NOT_SAID(Source.REGISTRATION, "if (mayBeListed) { drain();", "if (mayBeListed) { leave();"),
+    /** A caller keeps a closed instance if its watch has skipped the drain. */
+    SKIPPED_DRAIN_LOOKS_LIKE_A_CRASH(Source.PEERS, "afterClose || !peer.isConfirmed()", "!peer.isConfirmed()"),
+    /** A caller ejects any number of instances. */
+    EJECTIONS_HAVE_NO_LIMIT(Source.PEERS, "registered().count() / 2", "registered().count()"),
+    /** The limit of ejections is exceeded when other instances leave. */
+    EJECTIONS_IGNORE_LEAVERS(Source.PEERS, ".skip(ejectionLimit())", ".skip(Long.MAX_VALUE)"),
+    /** A caller uses the entry of a crashed process instead of that of its successor. */
+    OLD_REGISTRATION_COUNTS(
+            Source.PEERS,
+            "registered.put(instance.endpoint(), instance)",
+            "registered.putIfAbsent(instance.endpoint(), instance)"),
     /** Callers use instances that are about to leave. */
     DRAINING_INSTANCE_IS_CALLED(Source.PEERS, "!peer.isMissing() && !peer.instance().draining()", "!peer.isMissing()"),
     /** A caller never removes an instance. */
@@ -293,6 +304,8 @@ enum RecipeBug {
     WAITING_ADDITIONS_ARE_FORGOTTEN(Source.ADDITIONS, "if (!isOver) { beginRound(); }", ""),
     /** Clients add different offsets to the revisions. */
     OFFSET_OF_IDS_IS_NOT_GUARDED(Source.ID_BLOCKS, ".guard(Guard.unchanged(key, agreed.revision()))", ""),
+    /** The floor of ids is lost with the generator's entry. */
+    FLOOR_OF_IDS_HAS_NO_COPY(Source.ID_BLOCKS, "long copied = blocksOf(foundCopy);", "long copied = stored;"),
     /** A block of ids is used twice. */
     BLOCK_OF_IDS_IS_USED_TWICE(Source.IDS, "next = blocks.remove();", "next = blocks.peekLast();"),
 

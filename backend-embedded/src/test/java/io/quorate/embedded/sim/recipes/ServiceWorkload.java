@@ -3,6 +3,7 @@ package io.quorate.embedded.sim.recipes;
 import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
 import io.quorate.Key;
+import io.quorate.discovery.BalancerOptions;
 import io.quorate.discovery.Endpoint;
 import io.quorate.discovery.RegistrationOptions;
 import io.quorate.discovery.ServiceBalancer;
@@ -10,10 +11,13 @@ import io.quorate.discovery.ServiceBalancer.View;
 import io.quorate.discovery.ServiceRegistration;
 import io.quorate.discovery.ServiceSnapshot;
 import io.quorate.embedded.sim.SimulatedEngine;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -24,8 +28,11 @@ import java.util.stream.Collectors;
  * Instances that register in a service and leave it, and callers that distribute their calls. An operator may remove
  * entries.
  *
- * <p>N18: a caller sees the instances at its revision, and calls none that it knows as draining. After the faults, each
- * caller calls all open instances. When all of them close, no caller calls them any more.
+ * <p>An instance that restarts under its name has the same addresses. Each release has another weight and drain time.
+ *
+ * <p>N18: a caller sees the instances at its revision, calls each address by its latest registration, calls none that it
+ * knows as draining, and ejects at most half of them. After the faults, each caller calls all open instances. When all
+ * of them close, no caller calls them any more, even if its watch has skipped the drain.
  */
 final class ServiceWorkload implements Workload {
 
@@ -33,9 +40,13 @@ final class ServiceWorkload implements Workload {
     private static final Key QUEUE = Key.of("/services").child(NAME);
     private static final Pattern PORT = Pattern.compile("port=(\\d+)\n");
 
-    /** A drain time that lets a healthy caller see that an instance leaves. */
-    private static final RegistrationOptions OPTIONS =
-            RegistrationOptions.builder().drainTime(Duration.ofSeconds(2)).build();
+    private static final List<Duration> DRAIN_TIMES =
+            List.of(Duration.ZERO, Duration.ofMillis(100), Duration.ofSeconds(2));
+
+    private static final BalancerOptions CALLERS = BalancerOptions.builder()
+            .failuresToEject(2)
+            .ejectionTime(Duration.ofMillis(300))
+            .build();
 
     private final SimulatedEngine engine;
     private final QueueTruth truth;
@@ -45,13 +56,21 @@ final class ServiceWorkload implements Workload {
     /** The instances that were closed after the faults. */
     private final Set<Endpoint> lastClosed = new HashSet<>();
 
-    private int registrations;
+    /** The first port of each instance name. */
+    private final Map<String, Integer> firstPorts = new HashMap<>();
+
+    private final int firstDrainTime;
+
+    /** The number of the last registrations whose entries are not gone yet. */
+    private int leaving;
+
     private boolean faultsOver;
 
     ServiceWorkload(SimulatedEngine engine) {
         this.engine = engine;
         this.truth = new QueueTruth(engine, QUEUE, (ticket, ahead) -> true);
         this.hasOperator = engine.random().chance(0.25);
+        this.firstDrainTime = engine.random().below(DRAIN_TIMES.size());
     }
 
     /** A client that calls the service and runs some of its instances. */
@@ -59,11 +78,13 @@ final class ServiceWorkload implements Workload {
         private final RecipeClient client;
         private final ServiceBalancer balancer;
         private final List<ServiceRegistration> open = new ArrayList<>();
-        private final Set<Endpoint> seenDraining = new HashSet<>();
+        private final Set<Long> seenDraining = new HashSet<>();
+        private int port;
 
         Participant(RecipeClient client) {
             this.client = client;
-            this.balancer = client.quorate().watchService(NAME);
+            this.balancer = client.quorate().watchService(NAME, CALLERS);
+            this.port = firstPorts.computeIfAbsent(client.instanceName(), name -> 1 + 1_000 * firstPorts.size());
             var unused = balancer.onChange(change -> seen(change.after()));
         }
 
@@ -76,32 +97,81 @@ final class ServiceWorkload implements Workload {
             }
         }
 
+        boolean isActive() {
+            return !faultsOver && !client.isClosing();
+        }
+
         void act() {
-            if (faultsOver) {
+            if (!isActive()) {
                 return;
             }
             if (open.isEmpty() || (open.size() < 3 && client.random().chance(0.5))) {
-                Endpoint endpoint = new Endpoint("10.0.0.7", ++registrations);
-                client.trace(() -> "registers " + endpoint);
-                open.add(client.quorate().registerService(NAME, endpoint, OPTIONS));
+                register();
             } else {
-                ServiceRegistration leaving = open.remove(client.random().below(open.size()));
-                client.trace(() -> "closes the " + leaving);
-                var unused = leaving.closeAsync();
+                ServiceRegistration closing = open.remove(client.random().below(open.size()));
+                client.trace(() -> "closes the " + closing);
+                var unused = closing.closeAsync();
             }
             client.later(600, this::act);
         }
 
+        void register() {
+            Endpoint endpoint = new Endpoint("shop_payments", port++);
+            RegistrationOptions options = RegistrationOptions.builder()
+                    .weight(100 + client.release())
+                    .drainTime(DRAIN_TIMES.get((firstDrainTime + client.release()) % DRAIN_TIMES.size()))
+                    .build();
+            client.trace(() -> "registers " + endpoint);
+            open.add(client.quorate().registerService(NAME, endpoint, options));
+        }
+
+        /** Makes a call. It fails if the instance has ended, or if the caller's own code or network fails. */
+        void call() {
+            if (balancer.view().isEmpty()) {
+                return;
+            }
+            ServiceBalancer.Pick pick = balancer.pick();
+            client.whenNotHanging(() -> {
+                if (client.userCode() == RecipeClient.UserCode.FAILS
+                        || !openEndpoints().contains(pick.endpoint())) {
+                    pick.failed(new ConnectException("Connection refused"));
+                }
+                pick.close();
+            });
+        }
+
+        void closeAll() {
+            for (ServiceRegistration registration : open) {
+                var unused = registration.closeAsync().thenRun(() -> {
+                    if (--leaving == 0) {
+                        participants.forEach(each -> each.client.later(50, () -> each.client.skipStates(false)));
+                    }
+                });
+            }
+        }
+
         void check() {
+            Map<Endpoint, ServiceSnapshot.Instance> latest = new HashMap<>();
             for (ServiceSnapshot.Instance instance : known()) {
+                latest.put(instance.endpoint(), instance);
                 if (instance.draining()) {
-                    seenDraining.add(instance.endpoint());
+                    seenDraining.add(instance.registered());
                 }
             }
-            for (View view : balancer.view()) {
-                if (seenDraining.contains(view.instance().endpoint())) {
+            List<View> views = balancer.view();
+            for (View view : views) {
+                if (seenDraining.contains(view.instance().registered())) {
                     engine.violated("DrainingIsNotCalled", client.name() + " calls " + view);
                 }
+                if (!view.missing()
+                        && !view.instance().equals(latest.remove(view.instance().endpoint()))) {
+                    engine.violated("LatestRegistrationIsCalled", client.name() + " calls " + view + " of " + known());
+                }
+            }
+            List<View> registered =
+                    views.stream().filter(view -> !view.missing()).toList();
+            if (2 * registered.stream().filter(View::ejected).count() > registered.size()) {
+                engine.violated("AtMostHalfIsEjected", client.name() + " has " + registered);
             }
         }
 
@@ -113,10 +183,10 @@ final class ServiceWorkload implements Workload {
             }
         }
 
-        /** Returns the instances that receive calls, except for those whose registration is missing. */
+        /** Returns the instances that receive calls, except for those that are ejected or whose registration is missing. */
         private Set<Endpoint> called() {
             return balancer.view().stream()
-                    .filter(view -> !view.missing())
+                    .filter(view -> !view.missing() && !view.ejected())
                     .map(view -> view.instance().endpoint())
                     .collect(Collectors.toSet());
         }
@@ -128,12 +198,18 @@ final class ServiceWorkload implements Workload {
     }
 
     @Override
+    public boolean knowsDeployments() {
+        return true;
+    }
+
+    @Override
     public void join(RecipeClient client) {
         Participant participant = new Participant(client);
         participants.add(participant);
         client.soon(participant::act);
+        client.repeat(100, participant::isActive, participant::call);
         if (hasOperator) {
-            client.repeat(2_000, () -> !faultsOver, () -> truth.removeSome(client));
+            client.repeat(2_000, participant::isActive, () -> truth.removeSome(client));
         }
     }
 
@@ -146,6 +222,8 @@ final class ServiceWorkload implements Workload {
     @Override
     public void faultsEnded() {
         faultsOver = true;
+        check();
+        participants.stream().filter(each -> each.open.isEmpty()).forEach(each -> each.client.soon(each::register));
     }
 
     @Override
@@ -153,15 +231,20 @@ final class ServiceWorkload implements Workload {
         if (lastClosed.isEmpty()) {
             Set<Endpoint> expected = openEndpoints();
             if (participants.stream()
-                    .allMatch(participant -> participant.balancer.isConnected()
+                    .allMatch(participant -> !participant.open.isEmpty()
+                            && participant.balancer.isConnected()
+                            && participant.known().size() == expected.size()
                             && participant.called().equals(expected))) {
                 lastClosed.addAll(expected);
-                participants.forEach(participant ->
-                        participant.client.soon(() -> participant.open.forEach(ServiceRegistration::closeAsync)));
+                leaving = expected.size();
+                for (Participant participant : participants) {
+                    participant.client.skipStates(participant.client.random().chance(0.5));
+                    participant.client.soon(participant::closeAll);
+                }
             }
-            return expected.isEmpty();
+            return false;
         }
-        return participants.stream().noneMatch(Participant::stillCallsTheLast);
+        return leaving == 0 && participants.stream().noneMatch(Participant::stillCallsTheLast);
     }
 
     private Set<Endpoint> openEndpoints() {
@@ -191,7 +274,7 @@ final class ServiceWorkload implements Workload {
     /** Returns the revision and the port of each instance at an index. */
     private Set<String> committed(long index) {
         return engine.committedBelow(QUEUE, index).values().stream()
-                .filter(entry -> entry.key().isChildOf(QUEUE))
+                .filter(entry -> entry.key().isChildOf(QUEUE) && entry.owner() != null)
                 .map(entry -> {
                     String text = entry.optionalValue().map(Bytes::utf8).orElse("");
                     Matcher port = PORT.matcher(text);

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>N19: the number equals the confirmed additions, plus at most the uncertain ones. No two additions have the same
  * sum, unless the operator has deleted the number. No id is returned twice, and the ids of a client increase. After the
- * faults, all calls end.
+ * faults, all calls end, and each client reads the number and gets an id.
  */
 final class ValueWorkload implements Workload {
 
@@ -59,16 +59,20 @@ final class ValueWorkload implements Workload {
         private long lastId;
         private int pending;
         private boolean hasFinished;
+        private boolean servedAfterFaults;
 
         Instance(RecipeClient client) {
             this.client = client;
             this.number = client.quorate().atomicLong(NAME);
-            // After a deletion, only the clients' minimum values show where the ids have begun.
-            long floor = hasOperator ? 0 : (long) client.random().below(6) * IdGenerator.BLOCK_SIZE;
+            // Some clients have no floor, and a later release may have a higher one.
+            long floor = (long) client.random().below(3) * (1 + client.release()) * 8 * IdGenerator.BLOCK_SIZE;
             this.generator = client.quorate().idGenerator(NAME, floor);
         }
 
         private void act() {
+            if (client.isClosing()) {
+                return;
+            }
             hasFinished = faultsOver;
             for (int i = client.random().below(4); i >= 0; i--) {
                 add(client.random().chance(0.2));
@@ -76,7 +80,21 @@ final class ValueWorkload implements Workload {
             take(1 + client.random().below(1_500));
             if (!hasFinished) {
                 client.later(300, this::act);
+            } else {
+                finish();
             }
+        }
+
+        /** Repeats a call until the backend serves it. */
+        private void finish() {
+            var unused = number.getAsync()
+                    .thenCompose(read -> generator.nextAsync())
+                    .whenComplete((id, failure) -> {
+                        servedAfterFaults = failure == null;
+                        if (failure != null) {
+                            client.later(300, this::finish);
+                        }
+                    });
         }
 
         private void add(boolean byUpdate) {
@@ -84,7 +102,7 @@ final class ValueWorkload implements Workload {
             pending++;
             client.trace(() -> byUpdate ? "updates the number" : "adds to the number");
             CompletableFuture<Long> sum =
-                    byUpdate ? number.updateAndGetAsync(before -> before + 1) : number.addAndGetAsync(1);
+                    byUpdate ? number.updateAndGetAsync(this::increased) : number.addAndGetAsync(1);
             sum.whenComplete((value, failure) -> {
                 pending--;
                 client.trace(() -> "has " + (failure == null ? "the sum " + value : "no sum: " + failure));
@@ -95,13 +113,21 @@ final class ValueWorkload implements Workload {
                         engine.violated(
                                 "EachSumOnce", client.name() + " has the sum " + value + " of another addition");
                     }
-                } else if (failure instanceof QuorateException known && known.outcome() == Outcome.DID_NOT_HAPPEN) {
+                } else if (failure instanceof UnsupportedOperationException
+                        || (failure instanceof QuorateException known && known.outcome() == Outcome.DID_NOT_HAPPEN)) {
                     uncertain--;
                 }
             });
             if (cancels && client.random().chance(0.1)) {
                 sum.cancel(false);
             }
+        }
+
+        private long increased(long before) {
+            if (client.userCode() == RecipeClient.UserCode.FAILS) {
+                throw new UnsupportedOperationException("the user's function fails");
+            }
+            return before + 1;
         }
 
         /** Generates ids, including a few that need the backend. */
@@ -132,8 +158,13 @@ final class ValueWorkload implements Workload {
         }
 
         boolean isDone() {
-            return hasFinished && pending == 0;
+            return !client.isAlive() || (hasFinished && pending == 0 && servedAfterFaults);
         }
+    }
+
+    @Override
+    public boolean knowsDeployments() {
+        return true;
     }
 
     @Override
@@ -142,7 +173,7 @@ final class ValueWorkload implements Workload {
         instances.add(instance);
         client.soon(instance::act);
         if (hasOperator) {
-            client.repeat(1_000, () -> !faultsOver, () -> delete(client));
+            client.repeat(1_000, () -> !faultsOver && !client.isClosing(), () -> delete(client));
         }
     }
 
