@@ -90,7 +90,7 @@ public final class LeaderElectionOptions {
         ALWAYS,
         /** It joins the queue again unless the body has failed by itself. */
         UNTIL_FAILURE,
-        /** It leads for one term. */
+        /** It leads for one term. A term that ends before its body begins does not count. */
         NEVER
     }
 
@@ -140,8 +140,9 @@ public final class LeaderElectionOptions {
         }
 
         /**
-         * Sets how long {@link LeaderElection#close()} waits for the body before it hands over all the same; not negative, 10 seconds
-         * by default.
+         * Sets how long the election waits for a body that has to stop before it hands over all the same; not negative, 10
+         * seconds by default. It applies to {@link LeaderElection#close()}, to {@link Leadership#stepDown()}, and to a term
+         * that survives the outage for which its body was stopped.
          */
         public Builder closeGrace(Duration value) {
             this.closeGrace = value;

@@ -31,7 +31,8 @@ public interface Leadership extends Lease {
      * Gives up this term without closing the candidate, which joins the queue again at the end. It leads again at once if no other
      * candidate waits. Does nothing if the term is over.
      *
-     * <p>A latch hands over in the call. An election tells its body to stop, and hands over when the body has ended.
+     * <p>A latch hands over in the call. An election tells its body to stop, and hands over when the body has ended,
+     * at the latest after {@link LeaderElectionOptions#closeGrace()}.
      */
     void stepDown();
 }

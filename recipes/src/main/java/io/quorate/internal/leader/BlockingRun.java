@@ -14,6 +14,7 @@ public final class BlockingRun implements BodyRun {
     private final ReentrantLock lock = new ReentrantLock();
     private @Nullable Thread thread;
     private boolean stopped;
+    private volatile boolean skipped;
 
     /** Creates a run that starts on one of the workers. */
     public BlockingRun(LeaderElection.Body body, Term term, Executor workers) {
@@ -46,6 +47,11 @@ public final class BlockingRun implements BodyRun {
     }
 
     @Override
+    public boolean wasSkipped() {
+        return skipped;
+    }
+
+    @Override
     public boolean isOnBody() {
         lock.lock();
         try {
@@ -57,6 +63,7 @@ public final class BlockingRun implements BodyRun {
 
     private @Nullable Throwable run() {
         if (!enter()) {
+            skipped = true;
             return null;
         }
         Throwable failure = null;

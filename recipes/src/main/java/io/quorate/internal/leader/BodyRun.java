@@ -32,6 +32,11 @@ public interface BodyRun {
     /** Tells the body to stop. */
     void stop();
 
+    /** Returns whether the run ended without calling the body, because the stop signal came first. */
+    default boolean wasSkipped() {
+        return false;
+    }
+
     /** Returns whether the calling thread is the one that the body runs on. */
     boolean isOnBody();
 }

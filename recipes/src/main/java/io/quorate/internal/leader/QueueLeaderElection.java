@@ -47,6 +47,7 @@ public final class QueueLeaderElection extends QueueCandidate implements LeaderE
         private final BodyRun body;
         private Subscription timer = () -> {};
         private Subscription closeGrace = () -> {};
+        private @Nullable Subscription handOver;
         private boolean lost;
         private boolean ended;
         private boolean abandoned;
@@ -224,6 +225,25 @@ public final class QueueLeaderElection extends QueueCandidate implements LeaderE
         state = new State.Stopping(run.term);
         run.term.stop();
         run.body.stop();
+        if (run.handOver == null && !run.lost && !run.ended && !leaving) {
+            run.handOver = client.after(options.closeGrace(), () -> flow.execute(() -> handOver(run)));
+        }
+    }
+
+    /** Ends the term of a body that ignores its stop signal. The candidate joins again only after that body has ended. */
+    private void handOver(Run run) {
+        if (!run.ended && run.term.isHeld()) {
+            warnOfLateBody(run);
+            CompletableFuture<Void> unused = run.term.release();
+        }
+    }
+
+    private void warnOfLateBody(Run run) {
+        log.warn(
+                "The body of {} did not end within {}; its leadership, term {}, is handed over all the same",
+                what,
+                options.closeGrace(),
+                run.term.token());
     }
 
     private void bodyEnded(Run run, @Nullable Throwable failure) {
@@ -248,10 +268,13 @@ public final class QueueLeaderElection extends QueueCandidate implements LeaderE
         }
         current = null;
         run.closeGrace.close();
+        if (run.handOver != null) {
+            run.handOver.close();
+        }
         Optional<Throwable> failure = Optional.ofNullable(run.failure);
         if (leaving) {
             finishLeaving(!run.abandoned);
-        } else if (isLastTerm(failure)) {
+        } else if (!run.body.wasSkipped() && isLastTerm(failure)) {
             end(failure);
         } else {
             state = new State.Joining(failure);
@@ -295,11 +318,7 @@ public final class QueueLeaderElection extends QueueCandidate implements LeaderE
         if (run.ended) {
             return;
         }
-        log.warn(
-                "The body of {} did not end within {}; its leadership, term {}, is handed over all the same",
-                what,
-                options.closeGrace(),
-                run.term.token());
+        warnOfLateBody(run);
         run.ended = true;
         run.abandoned = true;
         run.term.release();
