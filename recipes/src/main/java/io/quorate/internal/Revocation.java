@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * A request to let go, as it is kept beside the tickets of a queue: one entry per queue, which the next request overwrites, and which goes with
- * the session that made the first.
+ * A request to let go, as it is kept beside the tickets of a queue: one entry per queue, which the next request replaces, and which ends with
+ * the session of its requester.
  *
  * <p>It names the last of the holders it is meant for by its token. Later holders are not asked.
  *

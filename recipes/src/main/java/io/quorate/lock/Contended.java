@@ -29,7 +29,7 @@ public interface Contended {
      * decides. The caller need not wait for the lock.
      *
      * <p>A later request replaces one that its holders have not seen yet. The request ends with the session of this client,
-     * or with that of the client whose request it replaced.
+     * or with that of a client that asks at the same moment. Keep the client open until the holders have reacted.
      *
      * @param reason for the people who operate the holder; at most {@value #MAX_REASON} characters
      * @return how many holders were asked; zero if there is none. On ZooKeeper, the request may miss a holder that got its turn a moment ago

@@ -167,10 +167,26 @@ class QueueContended implements Contended {
             }
             long upTo = holders.get(holders.size() - 1).token();
             Revocation revocation = new Revocation(upTo, client.ownerName().utf8(), reason);
-            return write(session, revocation, false)
+            return removeForeignRequest(session)
+                    .thenCompose(removed -> write(session, revocation, false))
                     .thenCompose(done ->
                             done ? CompletableFuture.completedFuture(holders.size()) : request(session, reason));
         });
+    }
+
+    /**
+     * Removes a request of another session. A request written over it would end with that session, which may be that of a killed
+     * process. Tries once, so that many requesters do not keep each other busy.
+     */
+    private CompletableFuture<Void> removeForeignRequest(Session session) {
+        return session.get(Revocation.key(queue), Read.LATEST)
+                .thenCompose(found -> found.filter(request -> !session.id().equals(request.owner()))
+                        .map(request -> session.commit(
+                                        Commit.builder().delete(request).build())
+                                .thenAccept(done -> {})
+                                .exceptionallyCompose(
+                                        Failures.ifOutdated(() -> CompletableFuture.completedFuture(null))))
+                        .orElseGet(() -> CompletableFuture.completedFuture(null)));
     }
 
     /** Writes the request, over another one if there is one; false if it appeared or vanished in this very moment. */

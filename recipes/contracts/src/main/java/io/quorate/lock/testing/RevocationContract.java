@@ -238,6 +238,22 @@ public abstract class RevocationContract extends RecipeContract {
     }
 
     @Test
+    void requestOutlivesTheSessionOfAnEarlierRequester() {
+        Quorate a = open("a");
+        LockLease lease = await(a.lock(NAME).acquireAsync());
+        Quorate predecessor = open("b");
+        await(predecessor.lock(NAME).requestRevocationAsync("before the restart"));
+        await(open("b").lock(NAME).requestRevocationAsync("after the restart"));
+        await(predecessor.closeAsync());
+        catchUp(a);
+
+        List<String> reasons = new CopyOnWriteArrayList<>();
+        lease.onRevokeRequested(request -> reasons.add(request.reason()));
+
+        eventually(() -> reasons.contains("after the restart"), "the holder receives the request");
+    }
+
+    @Test
     void nothingOfARequestOutlivesTheClientThatMadeIt() {
         Quorate a = open("a");
         LockLease lease = await(a.lock(NAME).acquireAsync());
