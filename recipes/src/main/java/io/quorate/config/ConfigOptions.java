@@ -217,6 +217,7 @@ public final class ConfigOptions<T> {
         /**
          * Adds a validator. It returns everything that is wrong with a value, in words for people and without secrets. A value becomes current
          * only if every validator returns an empty list. An exception counts as a problem. It must not block.
+         * The watcher checks a refused value again after growing delays of up to 10 seconds.
          */
         public Builder<T> validator(Function<? super T, List<String>> validator) {
             List<Function<? super T, List<String>>> more = new ArrayList<>(validators);

@@ -13,6 +13,7 @@ import io.quorate.config.ConfigSnapshot;
 import io.quorate.config.ConfigWatcher;
 import io.quorate.config.InvalidConfigException;
 import io.quorate.internal.Await;
+import io.quorate.internal.Backoff;
 import io.quorate.internal.Client;
 import io.quorate.internal.Events;
 import io.quorate.internal.Feed;
@@ -30,7 +31,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -57,11 +57,13 @@ public final class LiveConfig<T> implements ConfigWatcher<T>, Feed.Listener {
     private final StatusEntry status;
     private final @Nullable LastGoodConfig lastGoodFile;
     private final @Nullable OverrideFile overrideFile;
-    private final List<Registration<ConfigWatcher.Change<T>>> changeListeners = new CopyOnWriteArrayList<>();
-    private final List<Registration<ConfigWatcher.Rejection>> rejectionListeners = new CopyOnWriteArrayList<>();
+    private final ConfigListeners<ConfigWatcher.Change<T>> changeListeners;
+    private final ConfigListeners<ConfigWatcher.Rejection> rejectionListeners;
     private final CompletableFuture<ConfigSnapshot<T>> first = new CompletableFuture<>();
     private final LaneTimer patience;
     private final LaneTimer nextPoll;
+    private final LaneTimer nextAttempt;
+    private final Backoff attempts = new Backoff(Duration.ofMillis(500), Duration.ofSeconds(10));
     private volatile Subscription registration = () -> {};
 
     private volatile @Nullable ConfigSnapshot<T> current;
@@ -126,6 +128,9 @@ public final class LiveConfig<T> implements ConfigWatcher<T>, Feed.Listener {
         this.feed = new Feed(client, lane, keys.root(), Watch.Scope.SUBTREE, this);
         this.patience = new LaneTimer(client.delays(), lane);
         this.nextPoll = new LaneTimer(client.delays(), lane);
+        this.nextAttempt = new LaneTimer(client.delays(), lane);
+        this.changeListeners = new ConfigListeners<>(name);
+        this.rejectionListeners = new ConfigListeners<>(name);
         this.status = new StatusEntry(keys.status(), watcherId, lane);
         this.lastGoodFile = options.lastGoodFile()
                 .map(path -> new LastGoodConfig(path, name))
@@ -192,37 +197,27 @@ public final class LiveConfig<T> implements ConfigWatcher<T>, Feed.Listener {
 
     @Override
     public Subscription onChange(Consumer<ConfigWatcher.Change<T>> listener) {
-        Registration<ConfigWatcher.Change<T>> registered = new Registration<>(listener);
+        var registered = changeListeners.registration(listener);
         lane.execute(() -> {
-            changeListeners.add(registered);
+            registered.add();
             ConfigSnapshot<T> snapshot = current;
             if (snapshot != null) {
-                call(registered, new ConfigWatcher.Change<>(Optional.empty(), snapshot, effective.keys()));
+                registered.call(new ConfigWatcher.Change<>(Optional.empty(), snapshot, effective.keys()));
             }
         });
         // Removes the listener at once, so that a callback receives nothing more after it has closed the subscription.
         // The second removal is for a registration that the lane has not run yet.
         return () -> {
-            changeListeners.remove(registered);
-            lane.execute(() -> changeListeners.remove(registered));
+            registered.remove();
+            lane.execute(registered::remove);
         };
     }
 
     @Override
     public Subscription onRejection(Consumer<ConfigWatcher.Rejection> listener) {
-        Registration<ConfigWatcher.Rejection> registered = new Registration<>(listener);
-        rejectionListeners.add(registered);
-        return () -> rejectionListeners.remove(registered);
-    }
-
-    /** One registration. The same listener may be registered twice, and each registration is closed by itself. */
-    private static final class Registration<E> {
-
-        private final Consumer<E> listener;
-
-        Registration(Consumer<E> listener) {
-            this.listener = listener;
-        }
+        var registered = rejectionListeners.registration(listener);
+        registered.add();
+        return registered::remove;
     }
 
     @Override
@@ -246,6 +241,7 @@ public final class LiveConfig<T> implements ConfigWatcher<T>, Feed.Listener {
             registration.close();
             patience.close();
             nextPoll.close();
+            nextAttempt.close();
             status.close();
             first.completeExceptionally(
                     client.openRecipes().closedException("the watcher of configuration '" + name + "'"));
@@ -370,6 +366,7 @@ public final class LiveConfig<T> implements ConfigWatcher<T>, Feed.Listener {
                     revision);
         }
         newest = source;
+        attempts.reset();
         evaluate();
     }
 
@@ -402,6 +399,7 @@ public final class LiveConfig<T> implements ConfigWatcher<T>, Feed.Listener {
         if (newest == null && overrides.isEmpty()) {
             return;
         }
+        nextAttempt.close();
         Candidate wanted = candidate(source, overrides);
         List<String> reasons = adopt(wanted);
         if (reasons.isEmpty()) {
@@ -416,6 +414,8 @@ public final class LiveConfig<T> implements ConfigWatcher<T>, Feed.Listener {
             adoptNextBest();
         }
         publishStatus();
+        // A codec or a validator may depend on something that is unavailable for a while.
+        nextAttempt.set(attempts.next(), this::evaluate);
     }
 
     /** Makes an older state current that is valid with the present override file, if there is one. */
@@ -521,7 +521,7 @@ public final class LiveConfig<T> implements ConfigWatcher<T>, Feed.Listener {
         ConfigSnapshot<T> after = change.after();
         log.info("Configuration '{}' runs revision {} from {}", name, after.revision(), after.origin());
         first.complete(after);
-        changeListeners.forEach(listener -> call(listener, change));
+        changeListeners.callAll(change);
         client.events()
                 .tell(new QuorateListener.ConfigAdopted(Events.familyOf(name), after.revision(), after.origin()));
         publishStatus();
@@ -541,7 +541,7 @@ public final class LiveConfig<T> implements ConfigWatcher<T>, Feed.Listener {
         long keptRevision = kept == null ? -1 : kept.revision();
         String reason = String.join("; ", refused.reasons());
         log.error("Configuration '{}': revision {} from {} was refused: {}", name, revision, origin, reason);
-        rejectionListeners.forEach(listener -> call(listener, refused));
+        rejectionListeners.callAll(refused);
         client.events().tell(new QuorateListener.ConfigRejected(Events.familyOf(name), revision, keptRevision, reason));
         publishStatus();
     }
@@ -559,14 +559,6 @@ public final class LiveConfig<T> implements ConfigWatcher<T>, Feed.Listener {
                 refused == null
                         ? null
                         : new ConfigPublisher.Status.Refusal(refused.revision(), String.join("; ", refused.reasons())));
-    }
-
-    private <E> void call(Registration<E> registered, E event) {
-        try {
-            registered.listener.accept(event);
-        } catch (Throwable e) {
-            log.error("A listener of configuration '{}' threw. It receives later events", name, e);
-        }
     }
 
     private String whyNotYet() {

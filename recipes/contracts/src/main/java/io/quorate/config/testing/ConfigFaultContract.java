@@ -15,6 +15,7 @@ import io.quorate.spi.testing.Fault;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /** Contract of watchers under faults: sessions expire, connections break, and leaders die. Part of {@link ConfigContract}. */
@@ -98,6 +99,24 @@ abstract class ConfigFaultContract extends ConfigFileContract {
         eventually(() -> told.size() == 3, "each change arrives once");
         assertThat(told).containsExactly(5, 6, 7);
         eventually(() -> fixture().audit().watches() == 1, "one watch is left");
+    }
+
+    @Test
+    void firstValueArrivesOnceTheValidatorWorksAgain() {
+        Quorate a = open("a");
+        publish(a, limits(1, 5));
+        AtomicBoolean down = new AtomicBoolean(true);
+        ConfigWatcher<Limits> watcher = watch(
+                a,
+                NAME,
+                LIMITS.toBuilder()
+                        .require(limits -> !down.get(), "the database is down")
+                        .build());
+        eventually(() -> watcher.rejection().isPresent(), "the validator refuses");
+
+        down.set(false);
+
+        assertThat(first(watcher).value().max()).isEqualTo(5);
     }
 
     /** Publishes, and returns whether that is certain. */

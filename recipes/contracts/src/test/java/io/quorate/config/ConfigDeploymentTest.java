@@ -1,0 +1,207 @@
+package io.quorate.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.Key;
+import io.quorate.Quorate;
+import io.quorate.spi.Session;
+import io.quorate.spi.testing.BackendFixture;
+import io.quorate.spi.testing.ModelFixture;
+import io.quorate.testing.RecipeContract;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Live configurations in virtual time: restarts, releases side by side, outages, and user code that fails or hangs. */
+@ParameterizedClass
+@ValueSource(longs = {1, 2, 3, 4})
+final class ConfigDeploymentTest extends RecipeContract {
+
+    private static final String NAME = "shop";
+    private static final ConfigOptions<Limit> POSITIVE = ConfigOptions.builder(Limit.class)
+            .require(limit -> limit.max() > 0, "max is not positive")
+            .build();
+
+    record Limit(int max) {}
+
+    /** The record of the next release, which has another component. */
+    record Limits(int max, @DefaultValue("1") int min) {}
+
+    private final ModelFixture model;
+
+    ConfigDeploymentTest(long seed) {
+        this.model = new ModelFixture(seed, Duration.ofMillis(seed % 4 * 3));
+    }
+
+    @Override
+    public BackendFixture newFixture() {
+        return model;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"codec throws", "validator throws", "validator refuses"})
+    void revisionIsAdoptedOnceUserCodeWorksAgain(String fault) {
+        AtomicBoolean down = new AtomicBoolean();
+        ConfigCodec<Limit> codec = entries -> {
+            failIf(down.get() && fault.equals("codec throws"));
+            return POSITIVE.codec().decode(entries);
+        };
+        ConfigOptions<Limit> options = ConfigOptions.builder(codec)
+                .validator(limit -> {
+                    failIf(down.get() && fault.equals("validator throws"));
+                    return down.get() ? List.of("the database does not answer") : List.of();
+                })
+                .build();
+        Quorate client = open("a");
+        publish(client, 1);
+        ConfigWatcher<Limit> watcher = started(client, options);
+        List<ConfigWatcher.Rejection> rejections = new ArrayList<>();
+        watcher.onRejection(rejections::add);
+
+        down.set(true);
+        publish(client, 2);
+        pass(60);
+        assertThat(watcher.current().value().max()).isEqualTo(1);
+        down.set(false);
+        pass(11);
+
+        assertThat(watcher.current().value().max()).isEqualTo(2);
+        assertThat(watcher.rejection()).isEmpty();
+        assertThat(rejections).hasSize(1);
+        assertThat(status(client).upToDate()).hasSize(1);
+        assertThat(status(client).refusing()).isEmpty();
+    }
+
+    @Test
+    void watcherStopsValidatingOnceItAdoptsOrCloses() {
+        AtomicInteger validations = new AtomicInteger();
+        Quorate client = open("a");
+        publish(client, 1);
+        ConfigWatcher<Limit> watcher = started(
+                client,
+                POSITIVE.toBuilder()
+                        .require(limit -> validations.incrementAndGet() > 0, "never")
+                        .build());
+        List<Integer> adopted = new ArrayList<>();
+        watcher.onChange(change -> adopted.add(change.after().value().max()));
+        publish(client, -1);
+        pass(100);
+        assertThat(validations).as("with growing delays").hasValueLessThan(25);
+
+        publish(client, 2);
+        pass(100);
+        assertThat(adopted).containsExactly(1, 2);
+
+        publish(client, -2);
+        pass(1);
+        watcher.close();
+        validations.set(0);
+        pass(100);
+        assertThat(validations).hasValue(0);
+    }
+
+    @Test
+    void instanceThatStartsOnAnInvalidRevisionWaitsForARollback() {
+        Quorate operator = open("operator");
+        long good = publish(operator, 1);
+        publish(operator, -1);
+        ConfigWatcher<Limit> watcher = open("a").watchConfig(NAME, POSITIVE);
+        pass(30);
+        assertThat(status(operator).toString()).contains("a run none: max is not positive");
+
+        await(operator.configPublisher(NAME).rollbackToAsync(good, "ana"));
+
+        assertThat(await(watcher.first()).value()).isEqualTo(new Limit(1));
+    }
+
+    @Test
+    void statusOfAKilledPredecessorEndsWithItsSession() {
+        Quorate operator = open("operator");
+        publish(operator, 1);
+        Quorate killed = open("a");
+        ConfigWatcher<Limit> dead = started(killed, POSITIVE);
+        eventually(() -> status(operator).instances().size() == 1, "the status is published");
+        Session old = session(killed);
+        model.hang(old);
+        dead.close();
+        Quorate restarted = open("a");
+        started(restarted, POSITIVE);
+        publish(operator, 2);
+
+        pass(9);
+
+        assertThat(status(operator).instances()).isEqualTo(status(operator).upToDate());
+        assertThat(status(operator).instances())
+                .extracting(ConfigPublisher.Status.Instance::session)
+                .containsExactly(session(restarted).id());
+        model.restore(old);
+    }
+
+    @Test
+    void oldReleaseKeepsItsValueWhenANewKeyIsPublished() {
+        Quorate client = open("old");
+        publish(client, 1);
+        ConfigWatcher<Limit> old = started(client, POSITIVE);
+        ConfigWatcher<Limits> next =
+                started(open("new"), ConfigOptions.builder(Limits.class).build());
+
+        await(client.configPublisher(NAME)
+                .publishAsync(ConfigUpdate.create().set("max", "5").set("min", "2")));
+        pass(1);
+
+        assertThat(next.current().value()).isEqualTo(new Limits(5, 2));
+        assertThat(old.current().value()).isEqualTo(new Limit(1));
+        assertThat(status(client).toString()).contains("old kept", "min: unknown key");
+    }
+
+    @Test
+    void watcherThatMissesADeletionAdoptsTheNewTree() {
+        Quorate operator = open("operator");
+        await(operator.configPublisher(NAME)
+                .publishAsync(ConfigUpdate.create().set("max", "5").set("min", "2")));
+        Quorate client = open("a");
+        ConfigWatcher<Limits> watcher =
+                started(client, ConfigOptions.builder(Limits.class).build());
+        Session session = session(client);
+        model.cut(session);
+
+        model.deleteRaw(Key.of("/config/shop"));
+        long revision = publish(operator, 5);
+        model.restore(session);
+
+        eventually(() -> watcher.current().revision() == revision, "the new tree arrives");
+        assertThat(watcher.current().value()).isEqualTo(new Limits(5, 1));
+    }
+
+    private static void failIf(boolean fails) {
+        if (fails) {
+            throw new IllegalStateException("the database is down");
+        }
+    }
+
+    private <T> ConfigWatcher<T> started(Quorate client, ConfigOptions<T> options) {
+        ConfigWatcher<T> watcher = client.watchConfig(NAME, options);
+        await(watcher.first());
+        return watcher;
+    }
+
+    private long publish(Quorate client, int max) {
+        return await(client.configPublisher(NAME)
+                        .publishAsync(ConfigUpdate.create().set("max", "" + max)))
+                .revision();
+    }
+
+    private ConfigPublisher.Status status(Quorate client) {
+        return await(client.configPublisher(NAME).statusAsync());
+    }
+
+    private void pass(int seconds) {
+        model.time().advance(Duration.ofSeconds(seconds));
+    }
+}
