@@ -249,7 +249,9 @@ public interface CircuitBreaker {
     /**
      * An operator's decision that replaces the breaker's own for all instances, until it is cleared or its time is over.
      *
-     * <p>Each instance counts the time from the moment at which it saw the override. The first whose count is over ends the override for all.
+     * <p>Each instance counts the time from the moment at which it saw the override, and the instances store their count every 10
+     * seconds, and when they close, for those that start later. The first whose count is over ends the override for all. Time during which no instance runs
+     * does not count.
      *
      * @param mode the treatment of calls
      * @param reason the reason, for people: 1 to {@value #MAX_REASON} printable characters, not blank

@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param overrides the number of overrides so far, which identifies the present one
  * @param override the override that holds, if there is one
+ * @param elapsed the part of the override's time that instances have counted, so that their successors continue from it
  */
-record Agreement(Phase phase, long overrides, @Nullable ManualOverride override) {
+record Agreement(Phase phase, long overrides, @Nullable ManualOverride override, Duration elapsed) {
 
     /** The state before an instance has written one. */
     static final Agreement INITIAL = new Agreement(Phase.INITIAL, 0, null);
@@ -24,8 +25,16 @@ record Agreement(Phase phase, long overrides, @Nullable ManualOverride override)
     /** Larger than any number that an instance writes, and safe from overflows. */
     private static final long MAX_NUMBER = 1L << 62;
 
+    Agreement(Phase phase, long overrides, @Nullable ManualOverride override) {
+        this(phase, overrides, override, Duration.ZERO);
+    }
+
     Agreement with(Phase next) {
-        return new Agreement(next, overrides, override);
+        return new Agreement(next, overrides, override, elapsed);
+    }
+
+    Agreement withElapsed(Duration counted) {
+        return new Agreement(phase, overrides, override, counted);
     }
 
     Agreement overriddenBy(ManualOverride next) {
@@ -49,6 +58,9 @@ record Agreement(Phase phase, long overrides, @Nullable ManualOverride override)
                     .put("timeToLiveMillis", override.timeToLive().toMillis())
                     .put("reason", override.reason());
         }
+        if (!elapsed.isZero()) {
+            fields.put("elapsedMillis", elapsed.toMillis());
+        }
         return fields.format(HEADING);
     }
 
@@ -64,7 +76,12 @@ record Agreement(Phase phase, long overrides, @Nullable ManualOverride override)
         }
         Fields fields = Fields.parse(HEADING, value)
                 .orElseThrow(() -> new IllegalArgumentException("the value does not begin with " + HEADING));
-        return new Agreement(phase(fields), number(fields, "overrides"), override(fields));
+        ManualOverride override = override(fields);
+        long elapsedMillis = override == null || fields.find("elapsedMillis").isEmpty()
+                ? 0
+                : Math.min(
+                        number(fields, "elapsedMillis"), override.timeToLive().toMillis());
+        return new Agreement(phase(fields), number(fields, "overrides"), override, Duration.ofMillis(elapsedMillis));
     }
 
     private static Phase phase(Fields fields) {

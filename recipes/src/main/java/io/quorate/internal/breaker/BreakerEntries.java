@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +34,7 @@ final class BreakerEntries {
     private final Key stateKey;
     private final Key windowsKey;
     private final Key permitsKey;
-    private final Map<Key, PublishedWindow> windows = new HashMap<>();
+    private final Map<Key, StoredWindow> windows = new HashMap<>();
     private final Map<Key, Permit> permits = new HashMap<>();
 
     private @Nullable Entry state;
@@ -46,6 +47,15 @@ final class BreakerEntries {
      * @param seenNanos the time on the ticker at which this instance saw it first
      */
     record Permit(Entry entry, long seenNanos) {}
+
+    /** A window and its entry. */
+    private record StoredWindow(PublishedWindow window, Entry entry) {
+
+        /** Returns whether a window with the same owner name was created after the last write of this one. */
+        boolean seemsReplaced(Map<String, Long> newestByName) {
+            return newestByName.getOrDefault(window.instance(), 0L) > entry.modRevision();
+        }
+    }
 
     BreakerEntries(Key root) {
         this.stateKey = stateKey(root);
@@ -107,7 +117,8 @@ final class BreakerEntries {
             agreement = decoded(entry);
         } else if (key.isChildOf(windowsKey)) {
             PublishedWindow.decode(entry.value())
-                    .ifPresentOrElse(window -> windows.put(key, window), () -> windows.remove(key));
+                    .ifPresentOrElse(
+                            window -> windows.put(key, new StoredWindow(window, entry)), () -> windows.remove(key));
         } else if (key.isChildOf(permitsKey) && PERMIT.matcher(key.name()).matches()) {
             Permit known = permits.get(key);
             if (known == null || known.entry().createRevision() != entry.createRevision()) {
@@ -162,18 +173,51 @@ final class BreakerEntries {
     /** Returns the window of an instance, or null if it has not published one. */
     @Nullable
     PublishedWindow window(Key key) {
-        return windows.get(key);
+        StoredWindow stored = windows.get(key);
+        return stored == null ? null : stored.window();
     }
 
-    /** Returns the counts that other instances have published in an epoch. */
-    List<CircuitBreaker.CallCounts> countsOfOthers(Key own, long epoch) {
+    /**
+     * Returns the counts that other instances have published in the epoch of this instance's calls.
+     *
+     * <p>The window of a killed process stays until its session ends, and must not vote beside the window of the restarted
+     * process. Live instances may share a name, too. So a vote is left out only while its window {@linkplain #seemsReplaced seems
+     * replaced}, which a live instance ends with its next write.
+     *
+     * @param calls the calls of this instance, published or not
+     * @param isVote whether calls are a vote for opening the breaker
+     */
+    List<CircuitBreaker.CallCounts> countsOfOthers(
+            Key own, PublishedWindow calls, Predicate<CircuitBreaker.CallCounts> isVote) {
+        Map<String, Long> newest = newestByName();
+        if (calls.counts().calls() > 0 && !windows.containsKey(own)) {
+            newest.put(calls.instance(), Long.MAX_VALUE);
+        }
+        long epoch = calls.epoch();
         List<CircuitBreaker.CallCounts> counts = new ArrayList<>();
-        windows.forEach((key, window) -> {
-            if (!key.equals(own) && window.epoch() == epoch) {
+        windows.forEach((key, stored) -> {
+            PublishedWindow window = stored.window();
+            boolean isDoubtfulVote = stored.seemsReplaced(newest) && isVote.test(window.counts());
+            if (!key.equals(own) && window.epoch() == epoch && !isDoubtfulVote) {
                 counts.add(window.counts());
             }
         });
         return counts;
+    }
+
+    /** Returns whether a window with the same owner name was created after the last write of the given one. */
+    boolean seemsReplaced(Key key) {
+        StoredWindow stored = windows.get(key);
+        return stored != null && stored.seemsReplaced(newestByName());
+    }
+
+    /** Returns for each owner name the revision that created its newest window. */
+    private Map<String, Long> newestByName() {
+        Map<String, Long> newest = new HashMap<>();
+        for (StoredWindow stored : windows.values()) {
+            newest.merge(stored.window().instance(), stored.entry().createRevision(), Math::max);
+        }
+        return newest;
     }
 
     /** Returns whether the breaker has neither a state nor calls. */
@@ -189,7 +233,7 @@ final class BreakerEntries {
         }
         List<BreakerSnapshot.Window> all = windows.entrySet().stream()
                 .sorted(Comparator.comparing(entry -> entry.getKey().name()))
-                .map(entry -> entry.getValue().view())
+                .map(entry -> entry.getValue().window().view())
                 .toList();
         return Optional.of(new BreakerSnapshot(
                 shared.phase().state(), shared.phase().epoch(), Optional.ofNullable(shared.override()), all));

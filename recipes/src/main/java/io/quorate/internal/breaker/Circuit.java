@@ -18,6 +18,7 @@ import io.quorate.spi.Ticker;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -181,7 +182,18 @@ final class Circuit {
     // ---------------------------------------------------------------- sessions and options
 
     void start() {
+        var unused = client.openRecipes().add(this::clientCloses);
         locked(this::attach);
+    }
+
+    /** Passes the age of an override on to the successor of this instance. Does not wait for the backend. */
+    private CompletableFuture<Void> clientCloses() {
+        locked(() -> {
+            if (participation != null) {
+                participation.storeOverrideAge(nanos(), TICK);
+            }
+        });
+        return CompletableFuture.completedFuture(null);
     }
 
     void reconfigure(CircuitBreakerOptions next) {
@@ -252,6 +264,7 @@ final class Circuit {
                 forgetCalls(now);
             }
         }
+        overrideSeenNanos = Math.min(overrideSeenNanos, now - seen.elapsed().toNanos());
         agreement = seen;
         inSight = true;
         if (otherPhase || !(seen.phase() instanceof Phase.Closed)) {
@@ -302,6 +315,11 @@ final class Circuit {
 
     long phaseSeenNanos() {
         return phaseSeenNanos;
+    }
+
+    /** Returns for how long the override has held, as far as this instance knows. */
+    Duration overrideAge(long now) {
+        return Duration.ofNanos(now - overrideSeenNanos);
     }
 
     long overrideEndsNanos() {

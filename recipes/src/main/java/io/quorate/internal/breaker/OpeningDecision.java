@@ -36,7 +36,12 @@ record OpeningDecision(boolean forAll, boolean alone, boolean isPreliminary) {
     }
 
     private static int vote(CallCounts counts, CircuitBreakerOptions options) {
-        return counts.calls() > 0 && exceedsARatio(counts, options) ? 1 : 0;
+        return votes(counts, options) ? 1 : 0;
+    }
+
+    /** Returns whether the calls of one instance are a vote for opening the breaker. */
+    static boolean votes(CallCounts counts, CircuitBreakerOptions options) {
+        return counts.calls() > 0 && exceedsARatio(counts, options);
     }
 
     /** Returns whether there are enough calls, and too many of them failed or were slow. */

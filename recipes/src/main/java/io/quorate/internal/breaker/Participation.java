@@ -7,6 +7,7 @@ import io.quorate.Key;
 import io.quorate.Op;
 import io.quorate.QuorateException;
 import io.quorate.Subscription;
+import io.quorate.breaker.CircuitBreaker.CallCounts;
 import io.quorate.breaker.CircuitBreakerOptions;
 import io.quorate.internal.Delays;
 import io.quorate.internal.Failures;
@@ -18,6 +19,7 @@ import io.quorate.spi.WatchBatch;
 import io.quorate.spi.WatchListener;
 import io.quorate.spi.internal.EscapingLogger;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -36,7 +38,10 @@ final class Participation {
     private static final Logger log = EscapingLogger.of(Participation.class);
 
     /** The longest time that an instance waits before it commits a change that all can see. */
-    private static final long STAGGER_NANOS = Duration.ofMillis(100).toNanos();
+    static final long STAGGER_NANOS = Duration.ofMillis(100).toNanos();
+
+    /** The longest time between two writes of an override's age. */
+    private static final Duration AGE_INTERVAL = Duration.ofSeconds(10);
 
     private final Circuit circuit;
     private final Session session;
@@ -204,10 +209,25 @@ final class Participation {
             boolean changing = progress(now, true);
             if (!changing) {
                 publish();
+                storeOverrideAge(now, AGE_INTERVAL);
             }
         }
         if (inStep) {
             removeLeftovers();
+        }
+    }
+
+    /**
+     * Stores how long the override has held, if the stored age is behind by the given time. Otherwise each replacement of all
+     * instances would start its time again.
+     */
+    void storeOverrideAge(long now, Duration behind) {
+        Agreement seen = entries.agreement();
+        if (inStep && seen != null && seen.override() != null) {
+            Duration age = circuit.overrideAge(now);
+            if (age.minus(seen.elapsed()).compareTo(behind) >= 0) {
+                agree(seen.withElapsed(age));
+            }
         }
     }
 
@@ -273,10 +293,15 @@ final class Participation {
     OpeningDecision decision() {
         Agreement seen = entries.agreement();
         long epoch = seen == null ? 0 : seen.phase().epoch();
-        return OpeningDecision.of(circuit.counts(), entries.countsOfOthers(windowKey, epoch), options());
+        PublishedWindow own =
+                new PublishedWindow(epoch, circuit.counts(), session.options().ownerName());
+        List<CallCounts> others =
+                entries.countsOfOthers(windowKey, own, counts -> OpeningDecision.votes(counts, options()));
+        return OpeningDecision.of(own.counts(), others, options());
     }
 
-    private boolean wakeUp(long dueNanos, long now) {
+    /** Checks the entries again at the given time. Returns false, because no change is under way. */
+    boolean wakeUp(long dueNanos, long now) {
         if (dueNanos == Long.MAX_VALUE || (alarm != null && alarmNanos <= dueNanos)) {
             return false;
         }
@@ -320,6 +345,9 @@ final class Participation {
             change.createOwned(windowKey, window.encode());
         } else if (!window.equals(known)) {
             change.update(windowKey, window.encode());
+        } else if (entries.seemsReplaced(windowKey)) {
+            // The write shows that this instance lives beside the newer one with its name.
+            change.update(windowKey, known.encode());
         } else {
             return;
         }

@@ -17,13 +17,24 @@ import org.jspecify.annotations.Nullable;
  * <p>A round has as many slots as the cluster may make probes. A probe needs the permit of a slot: an entry that is created on the condition
  * that the state has not changed, that can exist only once, and that disappears with its owner's session. When a probe succeeds, one commit
  * marks the slot in the state and removes the permit. An instance requests a permit only after a call has asked for a probe.
+ *
+ * <p>That call is rejected, and a later one uses the permit. If none comes in time, the instance returns the permit so that others can
+ * probe. It requests the permit again if no other instance does. Otherwise rare calls would all be rejected, for ever.
  */
 final class Permits {
+
+    private static final long NOT_SET = Long.MAX_VALUE;
 
     private final Participation participation;
     private final BreakerEntries entries;
     private final Map<Key, Permit> held = new LinkedHashMap<>();
     private boolean wanted;
+
+    /** Whether a permit has expired unused, and no call has taken one since. */
+    private boolean missed;
+
+    /** The time at which this instance requests a free slot after a miss; {@link #NOT_SET} if it sees none. */
+    private long renewalNanos = NOT_SET;
 
     Permits(Participation participation, BreakerEntries entries) {
         this.participation = participation;
@@ -91,6 +102,7 @@ final class Permits {
         for (Permit permit : held.values()) {
             if (permit.stage == Stage.FREE && permit.epoch == half.epoch() && now < permit.endNanos) {
                 permit.stage = Stage.IN_USE;
+                missed = false;
                 permit.endNanos = now + probeTimeoutNanos();
                 return permit;
             }
@@ -127,6 +139,25 @@ final class Permits {
                 .anyMatch(permit -> permit.stage == Stage.FREE || permit.stage == Stage.REQUESTED);
         if (wanted && !enough) {
             request(half, now);
+        } else if (missed && !enough && freeSlot(half) >= 0) {
+            renew(half, now);
+        } else {
+            renewalNanos = NOT_SET;
+        }
+    }
+
+    /** Requests a free slot after a delay, in which instances whose calls wait for a permit come first. */
+    private void renew(Phase.HalfOpen half, long now) {
+        if (renewalNanos == NOT_SET) {
+            renewalNanos = now
+                    + Participation.STAGGER_NANOS
+                    + participation.ownShare(Participation.STAGGER_NANOS, entries.revision());
+        }
+        if (now >= renewalNanos) {
+            renewalNanos = NOT_SET;
+            request(half, now);
+        } else {
+            participation.wakeUp(renewalNanos, now);
         }
     }
 
@@ -139,7 +170,11 @@ final class Permits {
         }
         boolean late = now >= permit.endNanos;
         if (permit.stage == Stage.FREE && late) {
+            missed = true;
             giveBack(permit);
+        } else if (permit.stage == Stage.FREE) {
+            // At a tick, the time without a permit could coincide with every call of a periodic caller.
+            participation.wakeUp(permit.endNanos, now);
         } else if (permit.stage == Stage.IN_USE && late) {
             permit.stage = Stage.FAILED;
         }
@@ -250,6 +285,8 @@ final class Permits {
     /** Returns all permits of this instance, because the round is over. */
     void giveAllBack() {
         wanted = false;
+        missed = false;
+        renewalNanos = NOT_SET;
         List.copyOf(held.values()).forEach(this::giveBack);
     }
 
