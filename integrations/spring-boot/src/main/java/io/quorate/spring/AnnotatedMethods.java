@@ -87,7 +87,7 @@ final class AnnotatedMethods implements BeanPostProcessor {
             throw new IllegalStateException(printable("@LeaderOnly is for methods without a result: " + method
                     + " would have none on the instances that do not lead"));
         }
-        LeaderOnlyWork unused = work(method);
+        work(method).add(method);
     }
 
     private LeaderOnlyWork work(Method method) {
@@ -115,10 +115,13 @@ final class AnnotatedMethods implements BeanPostProcessor {
         if (!work.enter()) {
             return null;
         }
+        boolean failed = true;
         try {
-            return call.proceed();
+            Object result = call.proceed();
+            failed = false;
+            return result;
         } finally {
-            work.leave();
+            work.leave(method, failed);
         }
     }
 }

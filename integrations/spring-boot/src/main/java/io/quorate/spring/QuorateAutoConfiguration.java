@@ -150,8 +150,12 @@ public final class QuorateAutoConfiguration {
     }
 
     @Bean
-    RecipeLifecycle quorateLifecycle(Quorate quorate, ConfigurableListableBeanFactory beans, AnnotatedMethods methods) {
-        return new RecipeLifecycle(quorate, beans, methods);
+    RecipeLifecycle quorateLifecycle(
+            Quorate quorate,
+            ConfigurableListableBeanFactory beans,
+            AnnotatedMethods methods,
+            QuorateProperties properties) {
+        return new RecipeLifecycle(quorate, beans, methods, properties.leaderOnlyGrace());
     }
 
     /** Checks live configurations in applications with Jakarta Validation. */

@@ -17,6 +17,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param sessionTimeout Time without a sign of life after which the backend frees what this instance holds.
  * @param operationTimeout Time that a blocking operation without a limit of its own waits for the backend.
  * @param ownerName Name of this instance, as people see it in the queue of a lock. By default the name of the application, the host and the process id.
+ * @param leaderOnlyGrace Time that a running leader-only method may take to finish at shutdown before its thread is interrupted.
  */
 @ConfigurationProperties("quorate")
 record QuorateProperties(
@@ -27,7 +28,8 @@ record QuorateProperties(
         @Nullable String namespace,
         @DefaultValue("15s") Duration sessionTimeout,
         @DefaultValue("10s") Duration operationTimeout,
-        @Nullable String ownerName) {
+        @Nullable String ownerName,
+        @DefaultValue("5s") Duration leaderOnlyGrace) {
 
     /**
      * The member of an embedded quorum.

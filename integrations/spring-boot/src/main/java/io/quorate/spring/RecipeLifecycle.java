@@ -11,6 +11,7 @@ import io.quorate.leader.LeaderElectionOptions;
 import io.quorate.shard.ShardOwner;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -18,6 +19,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.context.SmartLifecycle;
@@ -32,10 +37,16 @@ import org.springframework.util.ReflectionUtils;
  */
 final class RecipeLifecycle implements SmartLifecycle {
 
+    /** How long an interrupted {@link LeaderOnly} method may take to end before another instance leads. */
+    private static final LeaderElectionOptions LEADER_ONLY =
+            LeaderElectionOptions.builder().closeGrace(Duration.ofSeconds(5)).build();
+
     private final Quorate quorate;
     private final ConfigurableListableBeanFactory beans;
     private final AnnotatedMethods methods;
+    private final Duration leaderOnlyGrace;
     private final List<Started> started = new ArrayList<>();
+    private final Map<LeaderOnlyWork, Candidate> elections = new HashMap<>();
     private volatile boolean running;
 
     /**
@@ -46,7 +57,16 @@ final class RecipeLifecycle implements SmartLifecycle {
      */
     private record Started(Runnable handOver, Runnable awaitEnd) {}
 
-    RecipeLifecycle(Quorate quorate, ConfigurableListableBeanFactory beans, AnnotatedMethods methods) {
+    RecipeLifecycle(
+            Quorate quorate,
+            ConfigurableListableBeanFactory beans,
+            AnnotatedMethods methods,
+            Duration leaderOnlyGrace) {
+        if (leaderOnlyGrace.isNegative()) {
+            throw new IllegalArgumentException(
+                    "quorate.leader-only-grace must not be negative, but is " + leaderOnlyGrace);
+        }
+        this.leaderOnlyGrace = leaderOnlyGrace;
         this.quorate = quorate;
         this.beans = beans;
         this.methods = methods;
@@ -65,10 +85,12 @@ final class RecipeLifecycle implements SmartLifecycle {
                     .filter(candidate -> candidate.name().equals(name))
                     .findFirst();
             if (bean.isPresent()) {
-                bean.get().onElected(work::lead);
+                bean.get().onElected(work::follow);
             } else {
-                start(quorate.leaderElectionAsync(
-                        name, work::lead, LeaderElectionOptions.builder().build()));
+                Candidate election = quorate.leaderElectionAsync(name, work::lead, LEADER_ONLY);
+                work.resume();
+                election.start();
+                elections.put(work, election);
             }
         });
         running = true;
@@ -147,8 +169,26 @@ final class RecipeLifecycle implements SmartLifecycle {
     public void stop() {
         running = false;
         started.forEach(one -> one.handOver().run());
+        endLeaderOnlyWork();
         started.forEach(one -> one.awaitEnd().run());
         started.clear();
+    }
+
+    /** Hands over each leadership when its methods have ended. Interrupts those that still run after the grace. */
+    private void endLeaderOnlyWork() {
+        List<CompletableFuture<?>> drained = new ArrayList<>();
+        elections.forEach((work, election) -> drained.add(work.drain().thenRun(election::closeAsync)));
+        try {
+            CompletableFuture.allOf(drained.toArray(CompletableFuture<?>[]::new))
+                    .get(TimeUnit.NANOSECONDS.convert(leaderOnlyGrace), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            // Closing an election interrupts its methods.
+        }
+        elections.values().forEach(Candidate::closeAsync);
+        elections.values().forEach(Candidate::close);
+        elections.clear();
     }
 
     @Override

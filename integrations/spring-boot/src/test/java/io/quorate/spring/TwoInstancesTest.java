@@ -145,7 +145,10 @@ final class TwoInstancesTest {
                     context.registerBean(Backend.class, ensemble::backend);
                     context.registerBean(LastRequest.class, () -> new LastRequest(lastRequest));
                 })
-                .run("--spring.main.lazy-initialization=true", "--spring.task.scheduling.pool.size=2");
+                .run(
+                        "--spring.main.lazy-initialization=true",
+                        "--spring.task.scheduling.pool.size=2",
+                        "--quorate.leader-only-grace=50ms");
     }
 
     @Test
