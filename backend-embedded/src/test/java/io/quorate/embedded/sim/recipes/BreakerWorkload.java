@@ -6,15 +6,18 @@ import io.quorate.embedded.sim.SimulatedEngine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Instances of an application that call a service through one shared breaker. Sometimes the service is down.
  *
  * <p>N11: no two instances see different states at one revision, and epochs never decrease while the instance is
  * connected. A local decision ends with the next shared state, and probes have permits. The {@linkplain BreakerTruth
- * committed entries} are consistent. When the service works again, all breakers close.
+ * committed entries} are consistent. When the service works again, all breakers close. An instance has one vote, however often it restarts.
  */
 final class BreakerWorkload implements Workload {
 
@@ -25,12 +28,19 @@ final class BreakerWorkload implements Workload {
     private final Map<Long, String> stateAtRevision = new HashMap<>();
     private final CircuitBreakerOptions config;
     private final BreakerTruth truth;
+    /** Whether only the calls of instances with failing code fail. Two instances must then vote for opening. */
+    private final boolean serviceIsReliable;
+
+    private final Set<String> failedInstances = new HashSet<>();
+    private @Nullable String firstInstance;
     private boolean serviceIsUp = true;
 
     BreakerWorkload(SimulatedEngine engine) {
         this.engine = engine;
         int probes = 1 + engine.random().below(3);
+        this.serviceIsReliable = engine.random().chance(0.4);
         this.config = CircuitBreakerOptions.builder()
+                .minimumVotingInstances(serviceIsReliable ? 2 : 0)
                 .requestVolumeThreshold(10)
                 .openCircuitDuration(Duration.ofMillis(engine.random().between(30, 300)))
                 .sleepWindow(Duration.ofMillis(engine.random().between(30, 200)))
@@ -41,9 +51,21 @@ final class BreakerWorkload implements Workload {
         changeLater();
     }
 
+    private CircuitBreakerOptions optionsOf(int release) {
+        return release % 2 == 0
+                ? config
+                : config.toBuilder()
+                        .requestVolumeThreshold(5)
+                        .sleepWindow(Duration.ofMillis(100))
+                        .probeTimeout(Duration.ofMillis(200))
+                        .build();
+    }
+
     private void changeLater() {
         engine.after(engine.random().between(100_000, 1_500_000), () -> {
-            serviceIsUp = engine.areFaultsOver() || engine.random().chance(0.4);
+            serviceIsUp = serviceIsReliable
+                    || engine.areFaultsOver()
+                    || engine.random().chance(0.4);
             changeLater();
         });
     }
@@ -64,7 +86,7 @@ final class BreakerWorkload implements Workload {
 
         Instance(RecipeClient client) {
             this.client = client;
-            this.breaker = client.quorate().circuitBreaker(NAME, config);
+            this.breaker = client.quorate().circuitBreaker(NAME, optionsOf(client.release()));
         }
 
         void callLater() {
@@ -86,16 +108,30 @@ final class BreakerWorkload implements Workload {
                 probedEpoch = probed;
                 truth.checkProbes(client, probed, probes);
             }
-            client.later(15, () -> {
-                probes -= probed == probedEpoch ? 1 : 0;
-                if (client.random().chance(0.05)) {
-                    permission.release();
-                } else if (serviceIsUp) {
-                    permission.onSuccess();
-                } else {
-                    permission.onError(new IllegalStateException("the service is down"));
-                }
-            });
+            client.later(
+                    15,
+                    () -> client.whenNotHanging(() -> {
+                        probes -= probed == probedEpoch ? 1 : 0;
+                        answer(permission);
+                    }));
+        }
+
+        private void answer(CircuitBreaker.Permission permission) {
+            if (client.random().chance(0.05)) {
+                permission.release();
+            } else if (serviceIsUp && client.userCode() != RecipeClient.UserCode.FAILS && !isBroken()) {
+                permission.onSuccess();
+            } else {
+                failedInstances.add(client.instanceName());
+                permission.onError(new IllegalStateException("the call fails"));
+            }
+        }
+
+        /** Returns whether this is the instance that cannot reach a reliable service, whatever its process. */
+        private boolean isBroken() {
+            return serviceIsReliable
+                    && !engine.areFaultsOver()
+                    && client.instanceName().equals(firstInstance);
         }
 
         void look() {
@@ -108,6 +144,9 @@ final class BreakerWorkload implements Workload {
                 return;
             }
             String seen = view.state() + " in epoch " + view.epoch();
+            if (view.epoch() > 0 && failedInstances.size() < config.minimumVotingInstances()) {
+                engine.violated("OneVoteForEachInstance", "the calls of " + failedInstances + " alone made it " + seen);
+            }
             String other = stateAtRevision.putIfAbsent(view.revision(), seen);
             if (other != null && !other.equals(seen)) {
                 engine.violated(
@@ -123,7 +162,15 @@ final class BreakerWorkload implements Workload {
     }
 
     @Override
+    public boolean knowsDeployments() {
+        return true;
+    }
+
+    @Override
     public void join(RecipeClient client) {
+        if (firstInstance == null) {
+            firstInstance = client.instanceName();
+        }
         Instance instance = new Instance(client);
         instances.add(instance);
         instance.callLater();

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * also has a watcher.
  *
  * <p>N10: no watcher sees two numbers at once. It sees each revision exactly as committed, and its revisions increase.
- * A rollback restores the exact content. Finally all watchers see the last revision.
+ * A rollback restores the exact content. Finally all watchers see the last revision, even those whose codec
+ * failed when it was published.
  */
 final class ConfigWorkload implements Workload {
 
@@ -61,6 +62,9 @@ final class ConfigWorkload implements Workload {
         Watching(RecipeClient client) {
             this.client = client;
             ConfigCodec<Content> codec = entries -> {
+                if (client.userCode() == RecipeClient.UserCode.FAILS) {
+                    throw new IllegalStateException("the codec fails");
+                }
                 int number = -1;
                 for (String key : KEYS) {
                     int of = Integer.parseInt(entries.text(key).orElse("0"));
@@ -77,6 +81,7 @@ final class ConfigWorkload implements Workload {
                     .watchConfig(
                             NAME,
                             ConfigOptions.builder(codec)
+                                    .publishStatus(client.release() % 2 == 0)
                                     .clock(() -> Instant.ofEpochMilli(engine.now() / 1_000))
                                     .build());
             this.publisher = client.quorate().configPublisher(NAME);
@@ -103,7 +108,7 @@ final class ConfigWorkload implements Workload {
         }
 
         private void publish() {
-            if (engine.areFaultsOver()) {
+            if (engine.areFaultsOver() || client.isClosing()) {
                 return;
             }
             if (published.size() > 1 && client.random().chance(0.2)) {
@@ -174,6 +179,11 @@ final class ConfigWorkload implements Workload {
     }
 
     @Override
+    public boolean knowsDeployments() {
+        return true;
+    }
+
+    @Override
     public void join(RecipeClient client) {
         Watching watching = new Watching(client);
         all.add(watching);
@@ -182,7 +192,10 @@ final class ConfigWorkload implements Workload {
 
     @Override
     public void check() {
-        all.removeIf(watching -> !watching.client.isAlive());
+        if (all.removeIf(watching -> !watching.client.isAlive())) {
+            // The client that was asked may be dead.
+            committed = null;
+        }
     }
 
     /** Returns whether all watchers show the same revision, which is at least the last published one. */

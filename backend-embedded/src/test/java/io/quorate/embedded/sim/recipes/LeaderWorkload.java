@@ -24,11 +24,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>N9: at any real time, at most one candidate leads, or works in a body under a proven term. A leader has its entry,
  * unless the operator has removed it, and got the leadership in its turn. Terms increase, and each listener receives
- * complete terms one after another.
+ * complete terms one after another. A body that ignores its stop signal loses its term after the grace.
  */
 final class LeaderWorkload implements Workload {
 
     private static final String NAME = "billing";
+
+    /** About a second, which is more than three times the longest grace. */
+    private static final int STEPS_TO_HAND_OVER = 40;
 
     private final SimulatedEngine engine;
     private final List<Candidate> candidates = new ArrayList<>();
@@ -82,7 +85,7 @@ final class LeaderWorkload implements Workload {
                                 working::lead,
                                 LeaderElectionOptions.builder()
                                         .suspensionPolicy(policy)
-                                        .closeGrace(Duration.ofMillis(300))
+                                        .closeGrace(Duration.ofMillis(client.release() % 2 == 0 ? 300 : 100))
                                         .retryDelay(shortest)
                                         .maxRetryDelay(longest)
                                         .build());
@@ -140,16 +143,39 @@ final class LeaderWorkload implements Workload {
             if (working != null) {
                 engine.violated("OneBody", client.name() + " begins " + leadership + " before the end of " + working);
             }
+            if (client.userCode() == RecipeClient.UserCode.FAILS) {
+                throw new IllegalStateException("a body fails at once");
+            }
             client.trace(() -> "works under term " + leadership.term());
             working = leadership;
             CompletableFuture<@Nullable Void> end = new CompletableFuture<>();
             client.later(900, () -> end(end));
             Subscription unused =
                     leadership.onStop(() -> client.later(client.random().chance(0.3) ? 1_500 : 30, () -> end(end)));
+            var unusedCheck = leadership.onStop(() -> expectEnd(leadership, STEPS_TO_HAND_OVER));
+            if (client.random().chance(0.3)) {
+                client.later(300, leadership::stepDown);
+            }
             return end;
         }
 
+        /** Checks that a term ends after its stop signal. Counts short steps of the client, so that its pauses do not count. */
+        private void expectEnd(Leadership leadership, int steps) {
+            if (working != leadership) {
+                return;
+            }
+            if (steps > 0) {
+                client.later(50, () -> expectEnd(leadership, steps - 1));
+            } else if (leadership.isHeld()) {
+                engine.violated("StoppedBodyHandsOver", client.name() + " keeps " + leadership + " beyond the grace");
+            }
+        }
+
         private void end(CompletableFuture<@Nullable Void> end) {
+            client.whenNotHanging(() -> complete(end));
+        }
+
+        private void complete(CompletableFuture<@Nullable Void> end) {
             if (!end.isDone()) {
                 working = null;
                 if (client.random().chance(0.2)) {
@@ -159,6 +185,11 @@ final class LeaderWorkload implements Workload {
                 }
             }
         }
+    }
+
+    @Override
+    public boolean knowsDeployments() {
+        return true;
     }
 
     @Override

@@ -183,6 +183,9 @@ final class LockUser {
             var unused = granted.onRevokeRequested(request -> {
                 client.trace(() -> "is asked to let go of " + shown(granted));
                 client.later(20, () -> letGo(granted));
+                if (client.userCode() == RecipeClient.UserCode.FAILS) {
+                    throw new IllegalStateException("a listener fails");
+                }
             });
         }
         work(granted, client.random().below(3), untilAsked);
@@ -249,6 +252,10 @@ final class LockUser {
     }
 
     private void letGo(LockLease granted) {
+        client.whenNotHanging(() -> release(granted));
+    }
+
+    private void release(LockLease granted) {
         if (lease != granted) {
             return;
         }
@@ -258,7 +265,9 @@ final class LockUser {
                 entry == null || entry.owner() == null ? 0 : entry.owner().value();
         client.trace(() -> "lets go of " + shown(granted));
         CompletableFuture<?> unused = granted.closeAsync().thenRun(() -> {
-            if (session != 0 && engine.isOpen(session) && engine.committed(ticket) != null) {
+            // A client that closes during the faults may not reach the backend. Its ticket then ends with its session.
+            boolean mayBeLeft = client.isClosing() && !engine.areFaultsOver();
+            if (!mayBeLeft && session != 0 && engine.isOpen(session) && engine.committed(ticket) != null) {
                 engine.violated("ReleaseIsDone", granted + " was released, and its ticket is there");
             }
         });

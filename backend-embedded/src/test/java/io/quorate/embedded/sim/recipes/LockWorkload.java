@@ -115,6 +115,11 @@ final class LockWorkload implements Workload {
     // ---- clients
 
     @Override
+    public boolean knowsDeployments() {
+        return true;
+    }
+
+    @Override
     public void join(RecipeClient client) {
         for (int i = 0; i < usersOfAClient; i++) {
             LockUser user = new LockUser(this, engine, client, kind.newClaim(client, newOptions(client)));
@@ -130,7 +135,7 @@ final class LockWorkload implements Workload {
     }
 
     private static LockOptions newOptions(RecipeClient client) {
-        boolean failFast = client.random().chance(0.3);
+        boolean failFast = client.random().chance(client.release() % 2 == 0 ? 0.3 : 0.7);
         return LockOptions.builder()
                 .suspensionPolicy(failFast ? SuspensionPolicy.FAIL_FAST : SuspensionPolicy.UNTIL_DEADLINE)
                 .build();

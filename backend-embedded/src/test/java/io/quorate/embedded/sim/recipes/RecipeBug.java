@@ -144,6 +144,8 @@ enum RecipeBug {
     /** The next term begins while the last body still works. */
     NEXT_TERM_DOES_NOT_WAIT_FOR_THE_BODY(
             Source.ELECTION, "if (!run.lost || !run.ended || current != run) {", "if (!run.lost || current != run) {"),
+    /** A body that ignores its stop signal keeps its term. */
+    HANGING_BODY_KEEPS_ITS_TERM(Source.ELECTION, "if (!run.ended && run.term.isHeld()) {", "if (false) {"),
     /** An election competes only once. */
     ELECTION_DOES_NOT_STAND_AGAIN(
             Source.ELECTION, "candidacy.enterAfter(pauseAfter(failure));", "pauseAfter(failure);"),
@@ -317,6 +319,8 @@ enum RecipeBug {
             "offer(read(batch));",
             "for (io.quorate.spi.WatchBatch.Change each : batch.changes()) { offer(read("
                     + "new WatchBatch(batch.revision(), batch.initial(), batch.gap(), List.of(each)))); }"),
+    /** A revision stays refused although the codec works again. */
+    REFUSED_REVISION_IS_NOT_TRIED_AGAIN(Source.CONFIG, "nextAttempt.set(attempts.next(), this::evaluate);", ""),
     /** A watcher ends with the session on which it began. */
     WATCHER_ENDS_WITH_ITS_SESSION(
             Source.FEED,
@@ -330,6 +334,8 @@ enum RecipeBug {
                     + " (update, key) -> update.set(key, content.entries().text(key).orElse(\"\")), (one, other) -> one)"),
     /** An instance with an old state overwrites a newer one. */
     EPOCH_IS_NOT_GUARDED(Source.PARTICIPATION, "judged.modRevision()", "Op.ANY_REVISION"),
+    /** The window of a killed process votes beside that of its successor. */
+    DEAD_PREDECESSOR_VOTES(Source.BREAKER_ENTRIES, "&& !isDoubtfulVote", ""),
     /** Every instance gets a permit. */
     PERMITS_ARE_NOT_LIMITED(
             Source.PERMITS, "return -1;", "return slots + (int) participation.ownShare(1_000, half.epoch());"),
@@ -368,6 +374,7 @@ enum RecipeBug {
         static final String REVOCATION = "recipes/internal/Revocation.java";
         static final String PUBLISHER = "recipes/internal/config/TreePublisher.java";
         static final String PARTICIPATION = "recipes/internal/breaker/Participation.java";
+        static final String BREAKER_ENTRIES = "recipes/internal/breaker/BreakerEntries.java";
         static final String PERMITS = "recipes/internal/breaker/Permits.java";
         static final String CIRCUIT = "recipes/internal/breaker/Circuit.java";
         static final String GROUP = "backend-embedded/embedded/session/WatchGroup.java";
