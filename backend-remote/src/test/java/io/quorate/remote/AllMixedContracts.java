@@ -16,6 +16,7 @@ import io.quorate.lock.testing.MultiLockContract;
 import io.quorate.lock.testing.ReadWriteLockContract;
 import io.quorate.lock.testing.RevocationContract;
 import io.quorate.lock.testing.SemaphoreContract;
+import io.quorate.queue.testing.TaskDeliveryContract;
 import io.quorate.queue.testing.TaskQueueContract;
 import io.quorate.recipes.testing.CallbackExecutorContract;
 import io.quorate.recipes.testing.CatalogContract;
@@ -263,6 +264,14 @@ final class AllMixedContracts {
 
     @Nested
     final class ShardSuite extends ShardContract {
+        @Override
+        public BackendFixture newFixture() {
+            return new MixedFixture(OnPort.SERVERS, inProcessFirst);
+        }
+    }
+
+    @Nested
+    final class TaskDeliverySuite extends TaskDeliveryContract {
         @Override
         public BackendFixture newFixture() {
             return new MixedFixture(OnPort.SERVERS, inProcessFirst);

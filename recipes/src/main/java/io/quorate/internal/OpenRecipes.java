@@ -16,6 +16,7 @@ public final class OpenRecipes {
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Set<Supplier<? extends CompletableFuture<?>>> open = new LinkedHashSet<>();
+    private final Set<Supplier<? extends CompletableFuture<?>>> last = new LinkedHashSet<>();
     private volatile boolean ended;
 
     /**
@@ -25,9 +26,19 @@ public final class OpenRecipes {
      * @return closes once it has ended by itself
      */
     public Subscription add(Supplier<? extends CompletableFuture<?>> end) {
+        return add(open, end);
+    }
+
+    /** Registers something that ends after all others, because their user code may need it until then. Otherwise like {@link #add}. */
+    public Subscription addLast(Supplier<? extends CompletableFuture<?>> end) {
+        return add(last, end);
+    }
+
+    private Subscription add(
+            Set<Supplier<? extends CompletableFuture<?>>> stage, Supplier<? extends CompletableFuture<?>> end) {
         lock.lock();
         try {
-            open.add(end);
+            stage.add(end);
         } finally {
             lock.unlock();
         }
@@ -37,8 +48,12 @@ public final class OpenRecipes {
     /** Ends all of it. Completes when everything has ended; never fails. */
     public CompletableFuture<Void> end() {
         ended = true;
+        return end(open).thenCompose(done -> end(last));
+    }
+
+    private CompletableFuture<Void> end(Set<Supplier<? extends CompletableFuture<?>>> stage) {
         List<CompletableFuture<?>> ends = new ArrayList<>();
-        copy().forEach(one -> ends.add(one.get()));
+        copy(stage).forEach(one -> ends.add(one.get()));
         return CompletableFuture.allOf(ends.toArray(CompletableFuture<?>[]::new))
                 .handle((done, failure) -> null);
     }
@@ -49,10 +64,10 @@ public final class OpenRecipes {
                 what + (ended ? " is closed, as its client is closed; open another" : " is closed; create another")));
     }
 
-    private List<Supplier<? extends CompletableFuture<?>>> copy() {
+    private List<Supplier<? extends CompletableFuture<?>>> copy(Set<Supplier<? extends CompletableFuture<?>>> stage) {
         lock.lock();
         try {
-            return List.copyOf(open);
+            return List.copyOf(stage);
         } finally {
             lock.unlock();
         }
@@ -62,6 +77,7 @@ public final class OpenRecipes {
         lock.lock();
         try {
             open.remove(end);
+            last.remove(end);
         } finally {
             lock.unlock();
         }

@@ -23,7 +23,8 @@ import java.util.concurrent.CompletableFuture;
  * <p>If a consumer crashes, is cut off or gives a task back, another one gets the task. A task can therefore be worked on more than once. Only a result
  * that is committed together with the {@linkplain TaskLease#done(io.quorate.Commit) removal of the task} is stored exactly once.
  *
- * <p>A consumer takes the oldest tasks first. If several consumers work, a task may overtake others that are about as old.
+ * <p>Consumers take the oldest task that is free. A task that has failed repeatedly waits for its {@linkplain TaskQueueOptions.Builder#retryDelay delay},
+ * and younger tasks overtake it meanwhile.
  *
  * <p>Safe for use by many threads. Blocking methods must not be called on an event lane and throw {@link IllegalStateException} there.
  */
@@ -135,7 +136,7 @@ public interface TaskQueue {
     /**
      * All tasks of a queue at one moment, each list with the oldest first.
      *
-     * @param waiting the tasks that wait for a consumer
+     * @param waiting the tasks that wait for a consumer, or for the end of their delay
      * @param taken the tasks that consumers work on
      * @param setAside the tasks that were delivered too often without success. No consumer gets them
      */

@@ -91,7 +91,7 @@ class TaskQueueRoundTripsTest {
         assertThat(theirBacklog.requests())
                 .as("the baseline is what we say it is")
                 .isGreaterThanOrEqualTo(6 * TASKS);
-        // It is notified of each task, and reads what has changed when the task was put and when it was taken.
+        // It is notified of each task, and reads what has changed when the task was put, taken and finished.
         assertThat(oneByOne.requests()).as(oneByOne.toString()).isBetween(3 * SINGLE_TASKS, 5 * SINGLE_TASKS + 20);
     }
 

@@ -42,6 +42,11 @@ final class ConsumerPlace {
         return !held.isEmpty();
     }
 
+    /** Returns the tasks that the backend still lists under this place. */
+    List<HeldTask> tasks() {
+        return List.copyOf(held);
+    }
+
     void add(HeldTask task) {
         held.add(task);
     }

@@ -21,16 +21,25 @@ import io.quorate.internal.SerialExecutor;
 import io.quorate.internal.Signal;
 import io.quorate.lease.Lease;
 import io.quorate.queue.TaskLease;
+import io.quorate.queue.TaskQueueOptions;
 import io.quorate.spi.Session;
+import io.quorate.spi.internal.EscapingLogger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /** A task that this client has taken. It is held as long as the client has its place among the consumers, and the task is neither done nor given back. */
 final class HeldTask implements TaskLease {
+
+    private static final Logger log = EscapingLogger.of(HeldTask.class);
+
+    private static final String TIMED_OUT = "its consumer did not finish it within the processing timeout";
 
     /** How long to wait before a task is given back again after the backend has refused it. */
     private static final Duration PAUSE = Duration.ofMillis(500);
@@ -44,8 +53,15 @@ final class HeldTask implements TaskLease {
     private final Consumer<HeldTask> onEnd;
     private final Signal<LossCause> loss;
 
-    /** Whether the task is done or was given back. */
-    private final AtomicBoolean over = new AtomicBoolean();
+    /** Why the lease has ended, unless it was lost together with the place. The first cause stays. */
+    private final AtomicReference<@Nullable LossCause> end = new AtomicReference<>();
+
+    private final TaskQueueOptions options;
+    private final long takenNanos;
+    private volatile Subscription timeout = () -> {};
+
+    /** The version that this client stores to give the task back. */
+    private volatile @Nullable StoredTask returned;
 
     private final CompletableFuture<Void> given = new CompletableFuture<>();
 
@@ -55,6 +71,7 @@ final class HeldTask implements TaskLease {
      * @param place the place of the client among the consumers
      * @param task the version of the task that names this client
      * @param token the revision of that version
+     * @param options the options of the caller that takes the task
      * @param onEnd called by any thread when the task is done or was given back
      */
     HeldTask(
@@ -64,6 +81,7 @@ final class HeldTask implements TaskLease {
             StoredTask task,
             long token,
             Bytes payload,
+            TaskQueueOptions options,
             Consumer<HeldTask> onEnd) {
         this.client = client;
         this.store = store;
@@ -71,6 +89,8 @@ final class HeldTask implements TaskLease {
         this.task = task;
         this.token = token;
         this.payload = payload;
+        this.options = options;
+        this.takenNanos = client.sessions().ticker().nanos();
         this.onEnd = onEnd;
         this.loss = new Signal<>(what(), new SerialExecutor(what(), client.callbackExecutor()));
     }
@@ -79,11 +99,37 @@ final class HeldTask implements TaskLease {
         return "task " + task.id() + " of " + store;
     }
 
+    /** Starts the timer of the processing timeout, if there is one. */
+    void start() {
+        options.processingTimeout().ifPresent(limit -> timeout = client.delays().insist(this::timedOut, limit));
+    }
+
+    private void timedOut() {
+        if (place.ownership().isHeld() && giveBack(LossCause.DEADLINE_PASSED, store.failed(task, options))) {
+            log.warn("Gave back {}: {}", what(), TIMED_OUT);
+        }
+    }
+
     /** The client has lost its place among the consumers. */
     void lost(LossCause cause) {
-        if (!over.get()) {
+        timeout.close();
+        if (!isOver()) {
             loss.give(cause);
         }
+    }
+
+    private boolean isOver() {
+        return end.get() != null;
+    }
+
+    /** Returns whether this client gives the task back, whatever its delay. */
+    boolean isReturned() {
+        return returned != null;
+    }
+
+    /** Returns the version that this client gives back, if a consumer may take it at once. */
+    Optional<StoredTask> returnedWithoutDelay() {
+        return Optional.ofNullable(returned).filter(next -> next.delay().isZero() && !next.isWornOut());
     }
 
     @Override
@@ -103,12 +149,16 @@ final class HeldTask implements TaskLease {
 
     @Override
     public Lease.State state() {
-        return over.get() ? Lease.State.RELEASED : place.ownership().state();
+        LossCause cause = end.get();
+        if (cause == null) {
+            return place.ownership().state();
+        }
+        return cause == LossCause.RELEASED ? Lease.State.RELEASED : Lease.State.LOST;
     }
 
     @Override
     public boolean isHeld() {
-        return !over.get() && place.ownership().isHeld();
+        return !isOver() && place.ownership().isHeld();
     }
 
     @Override
@@ -124,14 +174,20 @@ final class HeldTask implements TaskLease {
     }
 
     private OwnershipLostException lostException() {
-        LossCause cause =
-                over.get() ? LossCause.RELEASED : place.ownership().lossCause().orElse(LossCause.ENTRY_DELETED);
-        return new OwnershipLostException(what(), token, cause.description());
+        LossCause own = end.get();
+        LossCause cause = own != null ? own : place.ownership().lossCause().orElse(LossCause.ENTRY_DELETED);
+        return new OwnershipLostException(
+                what(), token, own == LossCause.DEADLINE_PASSED ? TIMED_OUT : cause.description());
     }
 
     @Override
     public Duration remaining() {
-        return over.get() ? Duration.ZERO : place.ownership().remaining();
+        Duration proven = isOver() ? Duration.ZERO : place.ownership().remaining();
+        long heldNanos = client.sessions().ticker().nanos() - takenNanos;
+        return options.processingTimeout()
+                .map(limit -> Duration.ofNanos(Math.max(0, limit.toNanos() - heldNanos)))
+                .filter(rest -> rest.compareTo(proven) < 0)
+                .orElse(proven);
     }
 
     @Override
@@ -184,7 +240,8 @@ final class HeldTask implements TaskLease {
             if (failure != null) {
                 throw explained(Failures.of(failure));
             }
-            if (over.compareAndSet(false, true)) {
+            if (end.compareAndSet(null, LossCause.RELEASED)) {
+                timeout.close();
                 given.complete(null);
                 onEnd.accept(this);
             }
@@ -204,13 +261,7 @@ final class HeldTask implements TaskLease {
 
     @Override
     public CompletableFuture<Void> closeAsync() {
-        if (isHeld() && over.compareAndSet(false, true)) {
-            giveBack(store.returned(task, task.deliveries()));
-        } else if (!over.get()) {
-            // The backend frees the task together with the place of this client.
-            given.complete(null);
-        }
-        return given.copy();
+        return closeAs(store.failed(task, options));
     }
 
     @Override
@@ -218,11 +269,48 @@ final class HeldTask implements TaskLease {
         closeAsync();
     }
 
+    @Override
+    public CompletableFuture<Void> releaseAsync() {
+        return closeAs(store.released(task));
+    }
+
+    @Override
+    public void release() {
+        var unused = releaseAsync();
+    }
+
+    private CompletableFuture<Void> closeAs(StoredTask next) {
+        if (isHeld()) {
+            giveBack(LossCause.RELEASED, next);
+        } else if (!isOver()) {
+            // The backend frees the task together with the place of this client.
+            given.complete(null);
+        }
+        return given.copy();
+    }
+
     /** Gives back a task that no caller has received, so that this delivery does not count. */
     void withdraw() {
-        if (over.compareAndSet(false, true)) {
-            giveBack(store.returned(task, task.deliveries() - 1));
+        giveBack(LossCause.RELEASED, store.withdrawn(task));
+    }
+
+    /** Gives the task back without a failure, because the client closes. */
+    void shutDown() {
+        giveBack(LossCause.SESSION_CLOSED, store.released(task));
+    }
+
+    /** Ends the lease before any other consumer can get the task. Returns false if it had ended before. */
+    private boolean giveBack(LossCause cause, StoredTask next) {
+        if (!end.compareAndSet(null, cause)) {
+            return false;
         }
+        returned = next;
+        timeout.close();
+        if (cause != LossCause.RELEASED) {
+            loss.give(cause);
+        }
+        giveBack(next);
+        return true;
     }
 
     /** Stores the next version. Repeats that until the backend confirms it, because the task would otherwise stay with this client. */

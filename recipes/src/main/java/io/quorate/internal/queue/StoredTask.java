@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.quorate.Bytes;
 import io.quorate.Entry;
 import io.quorate.Key;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -22,7 +23,9 @@ import java.util.regex.Pattern;
  * @param since when this version was stored
  * @param slot the number of its slot
  * @param deliveries how often it was taken
- * @param maxDeliveries after how many deliveries it is set aside
+ * @param maxDeliveries after how many failed deliveries it is set aside
+ * @param released how many of the deliveries ended without a failure, as in a clean shutdown
+ * @param delay how long the consumers wait before they take this version; whole milliseconds
  * @param consumer the name of the ticket of the client that has taken it
  * @param payload the payload; empty if it is so large that it has an entry of its own
  */
@@ -35,6 +38,8 @@ record StoredTask(
         int slot,
         int deliveries,
         int maxDeliveries,
+        int released,
+        Duration delay,
         Optional<String> consumer,
         Optional<Bytes> payload) {
 
@@ -43,8 +48,11 @@ record StoredTask(
             Comparator.comparingLong(StoredTask::order).thenComparing(StoredTask::id);
 
     private static final Pattern NAME = Pattern.compile("~([0-9a-f]+-[0-9]+)\\.([0-9]{1,9})");
-    private static final Pattern HEADING =
-            Pattern.compile("quorate task 1 ([0-9]{1,18}) ([0-9]{1,4}) ([0-9]{1,9}) ([0-9]{1,9}) (\\S+) (here|apart)");
+
+    /** The first format ends before the released deliveries and the delay. */
+    private static final Pattern HEADING = Pattern.compile("quorate task [12] ([0-9]{1,18}) ([0-9]{1,4}) ([0-9]{1,9})"
+            + " ([0-9]{1,9}) (\\S+) (here|apart)(?: ([0-9]{1,9}) ([0-9]{1,9}))?");
+
     private static final String NOBODY = "-";
 
     /** Reads an entry; empty if it is no task, or one of a release that this one does not know. */
@@ -73,6 +81,8 @@ record StoredTask(
                 Integer.parseInt(heading.group(2)),
                 Integer.parseInt(heading.group(3)),
                 Integer.parseInt(heading.group(4)),
+                heading.group(7) == null ? 0 : Integer.parseInt(heading.group(7)),
+                Duration.ofMillis(heading.group(8) == null ? 0 : Long.parseLong(heading.group(8))),
                 Optional.of(heading.group(5)).filter(consumer -> !consumer.equals(NOBODY)),
                 Optional.of(payload).filter(here -> heading.group(6).equals("here"))));
     }
@@ -86,13 +96,15 @@ record StoredTask(
     Bytes value() {
         byte[] heading = String.join(
                         " ",
-                        "quorate task 1",
+                        "quorate task 2",
                         Long.toString(order),
                         Integer.toString(slot),
                         Integer.toString(deliveries),
                         Integer.toString(maxDeliveries),
                         consumer.orElse(NOBODY),
-                        payload.isPresent() ? "here\n" : "apart\n")
+                        payload.isPresent() ? "here" : "apart",
+                        Integer.toString(released),
+                        delay.toMillis() + "\n")
                 .getBytes(ISO_8859_1);
         byte[] content = payload.orElse(Bytes.EMPTY).toByteArray();
         byte[] value = Arrays.copyOf(heading, heading.length + content.length);
@@ -105,15 +117,32 @@ record StoredTask(
      *
      * @param newQueue the key above it
      * @param newDeliveries how often the task was taken by then
+     * @param newReleased how many of these deliveries ended without a failure
      * @param newConsumer the name of the ticket of the client that takes it, if one does
      */
-    StoredTask next(Key newQueue, int newDeliveries, Optional<String> newConsumer) {
+    StoredTask next(Key newQueue, int newDeliveries, int newReleased, Duration newDelay, Optional<String> newConsumer) {
         return new StoredTask(
-                newQueue, id, version + 1, order, since, slot, newDeliveries, maxDeliveries, newConsumer, payload);
+                newQueue,
+                id,
+                version + 1,
+                order,
+                since,
+                slot,
+                newDeliveries,
+                maxDeliveries,
+                newReleased,
+                newDelay,
+                newConsumer,
+                payload);
     }
 
-    /** Returns whether the task is set aside unless its present consumer finishes it. */
+    /** Returns how many deliveries have failed, unless the present consumer finishes or releases the task. */
+    int failures() {
+        return deliveries - released;
+    }
+
+    /** Returns whether the task is set aside unless its present consumer finishes or releases it. */
     boolean isWornOut() {
-        return deliveries >= maxDeliveries;
+        return failures() >= maxDeliveries;
     }
 }

@@ -53,7 +53,7 @@ final class StoredTaskQueue implements TaskQueue {
             return Optional.of(Await.within(
                     atMost,
                     client.sessions(),
-                    () -> queues.take(store, Runnable::run),
+                    () -> queues.take(store, options, Runnable::run),
                     "taking a task",
                     () -> "there was none"));
         } catch (TimeoutExceededException e) {
@@ -63,7 +63,7 @@ final class StoredTaskQueue implements TaskQueue {
 
     @Override
     public CompletableFuture<TaskLease> takeAsync() {
-        return queues.take(store, client.callbackExecutor()::executeNow);
+        return queues.take(store, options, client.callbackExecutor()::executeNow);
     }
 
     @Override

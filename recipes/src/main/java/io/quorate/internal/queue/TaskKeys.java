@@ -1,6 +1,7 @@
 package io.quorate.internal.queue;
 
 import io.quorate.Key;
+import java.util.List;
 
 /** Where the data of a task queue is; see the package. */
 public final class TaskKeys {
@@ -52,5 +53,10 @@ public final class TaskKeys {
 
     Key payload(String id) {
         return payloads.child(id);
+    }
+
+    /** Returns all keys that only have entries below them, children before their parents. */
+    List<Key> parents() {
+        return List.of(open, taken, slots, payloads, tasks, root);
     }
 }

@@ -35,9 +35,9 @@ public final class TaskQueues {
      *
      * @param completion completes the future
      */
-    CompletableFuture<TaskLease> take(TaskStore store, Executor completion) {
+    CompletableFuture<TaskLease> take(TaskStore store, TaskQueueOptions options, Executor completion) {
         Key root = store.keys().root();
         return takers.computeIfAbsent(root, key -> new TaskTaker(client, store, taker -> takers.remove(key, taker)))
-                .take(completion);
+                .take(options, completion);
     }
 }

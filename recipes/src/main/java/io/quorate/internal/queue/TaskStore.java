@@ -12,7 +12,9 @@ import io.quorate.Guard;
 import io.quorate.Key;
 import io.quorate.Op;
 import io.quorate.TooLargeException;
+import io.quorate.internal.Backoff;
 import io.quorate.internal.Client;
+import io.quorate.internal.EmptyKeys;
 import io.quorate.internal.Failures;
 import io.quorate.internal.TicketNote;
 import io.quorate.queue.TaskQueue;
@@ -23,7 +25,9 @@ import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.Snapshot;
 import io.quorate.spi.TicketName;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -123,6 +127,8 @@ final class TaskStore {
                     slot,
                     0,
                     options.maxDeliveries(),
+                    0,
+                    Duration.ZERO,
                     Optional.empty(),
                     here ? Optional.of(payload) : Optional.empty());
             Commit.Builder commit = Commit.builder().op(slotChange).create(task.key(), task.value());
@@ -168,17 +174,50 @@ final class TaskStore {
 
     /** Returns the version of a free task that a consumer creates when it takes the task. */
     StoredTask taken(StoredTask task, String ticket) {
-        return task.next(keys.taken(), task.deliveries() + 1, Optional.of(ticket));
+        return task.next(keys.taken(), task.deliveries() + 1, task.released(), Duration.ZERO, Optional.of(ticket));
     }
 
-    /**
-     * Returns the version of a task that waits for a consumer, or is set aside.
-     *
-     * @param deliveries how often consumers have received the task by then
-     */
-    StoredTask returned(StoredTask task, int deliveries) {
-        boolean isSetAside = deliveries >= task.maxDeliveries();
-        return task.next(isSetAside ? keys.taken() : keys.open(), deliveries, Optional.empty());
+    /** Returns the version of a task whose delivery has failed. It waits for its next delivery, or is set aside. */
+    StoredTask failed(StoredTask task, TaskQueueOptions options) {
+        return task.isWornOut()
+                ? task.next(keys.taken(), task.deliveries(), task.released(), Duration.ZERO, Optional.empty())
+                : delayed(task, retryDelay(task.failures(), options));
+    }
+
+    /** The first retry follows at once. Then the delay doubles with each failure. */
+    private static Duration retryDelay(int failures, TaskQueueOptions options) {
+        Backoff backoff = new Backoff(options.firstRetryDelay(), options.longestRetryDelay());
+        Duration delay = Duration.ZERO;
+        for (int failure = 2; failure <= failures; failure++) {
+            delay = backoff.next();
+        }
+        return delay;
+    }
+
+    /** Returns the version of a task that waits for some time before its next delivery. */
+    StoredTask delayed(StoredTask task, Duration delay) {
+        Duration stored = delay.truncatedTo(ChronoUnit.MILLIS);
+        return task.next(keys.open(), task.deliveries(), task.released(), stored, Optional.empty());
+    }
+
+    /** Returns the version of a task that its consumer gives back without a failure. */
+    StoredTask released(StoredTask task) {
+        return waiting(task, task.deliveries(), task.released() + 1);
+    }
+
+    /** Returns the version of a task that was taken, but that no caller has received. */
+    StoredTask withdrawn(StoredTask task) {
+        return waiting(task, task.deliveries() - 1, task.released());
+    }
+
+    private StoredTask waiting(StoredTask task, int deliveries, int released) {
+        return task.next(keys.open(), deliveries, released, Duration.ZERO, Optional.empty());
+    }
+
+    /** Removes the keys of the queue if it has neither tasks nor consumers. The future never fails. */
+    CompletableFuture<Void> removeIfEmpty() {
+        Session session = client.sessions().openSession();
+        return session == null ? CompletableFuture.completedFuture(null) : EmptyKeys.remove(session, keys.parents());
     }
 
     /** Returns a commit that replaces a version of a task by the next one, if it is still the present version. */
@@ -218,7 +257,10 @@ final class TaskStore {
 
     /** Deletes a task if it has not changed since the view. */
     CompletableFuture<Boolean> delete(TaskQueue.Task seen) {
-        return change(seen, (session, task) -> remove(session, task, List.of(), List.of()));
+        return change(
+                seen,
+                (session, task) -> remove(session, task, List.of(), List.of())
+                        .thenCompose(done -> removeIfEmpty().thenApply(removed -> done)));
     }
 
     /** Offers a task to the consumers again if it has not changed since the view, and no consumer had it then. */
@@ -228,7 +270,7 @@ final class TaskStore {
                 : change(
                         seen,
                         (session, task) -> session.commit(
-                                replacing(task, returned(task, 0)).build()));
+                                replacing(task, waiting(task, 0, 0)).build()));
     }
 
     /** A change of a task, which fails if the task has changed. */
@@ -287,20 +329,6 @@ final class TaskStore {
         boolean isSetAside(StoredTask task) {
             return task.isWornOut() && owner(task).isEmpty();
         }
-    }
-
-    /** Reads the tasks that were taken and whose consumer has disappeared. */
-    CompletableFuture<List<StoredTask>> abandoned() {
-        return client.sessions()
-                .call(session -> session.snapshot(keys.tasks()).thenApply(snapshot -> {
-                    // The tickets are as of the same revision, and a ticket that is gone never returns.
-                    Tasks tasks = new Tasks(snapshot);
-                    return tasks.all.stream()
-                            .filter(task -> task.consumer().isPresent()
-                                    && !task.isWornOut()
-                                    && tasks.owner(task).isEmpty())
-                            .toList();
-                }));
     }
 
     /** Reads all tasks. */

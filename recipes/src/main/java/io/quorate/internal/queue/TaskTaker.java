@@ -6,6 +6,8 @@ import io.quorate.CommitFailedException;
 import io.quorate.Entry;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.QuorateException;
+import io.quorate.SessionClosedException;
+import io.quorate.Subscription;
 import io.quorate.internal.Acquisition;
 import io.quorate.internal.CallbackExecutor;
 import io.quorate.internal.Claim;
@@ -17,17 +19,21 @@ import io.quorate.internal.SerialExecutor;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.queue.TaskLease;
+import io.quorate.queue.TaskQueueOptions;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
+import io.quorate.spi.SessionState;
 import io.quorate.spi.internal.EscapingLogger;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -35,7 +41,8 @@ import org.slf4j.Logger;
  * Takes tasks from one queue for all callers of one client.
  *
  * <p>The client has one place among the consumers, a ticket, which it keeps as long as it takes or holds tasks. It watches the queue while a caller waits. If
- * it then knows several tasks, it stops watching and takes them one after another, so that each costs one request.
+ * it is the only consumer and knows several tasks, it stops watching and takes them one after another, so that each costs one request. That keeps
+ * the order: a consumer that joins takes the first of these tasks, and this client then fails to take it and reads the queue again.
  *
  * <p>Confined to its flow, except for {@link #take}.
  */
@@ -52,11 +59,18 @@ final class TaskTaker {
     /** How long the client stays ready for the next caller. */
     private static final Duration LINGER = Duration.ofSeconds(5);
 
+    /** The longest time that a closing client spends on leaving the queue in good order. */
+    private static final Duration LONGEST_SHUTDOWN = Duration.ofSeconds(5);
+
+    /** The most tasks whose remaining delay a closing client stores. */
+    private static final int MAX_STORED_DELAYS = 100;
+
     private final Client client;
     private final TaskStore store;
     private final Consumer<TaskTaker> onRest;
     private final Claim claim;
     private final SerialExecutor flow;
+    private final TaskBoard board;
     private final OpenTasks open;
     private final LaneTimer patience;
     private final LaneTimer rest;
@@ -67,6 +81,15 @@ final class TaskTaker {
 
     private @Nullable ConsumerPlace place;
     private boolean joining;
+
+    /** The number of tasks that this client has begun to take, and whose outcome it does not know yet. */
+    private int taking;
+
+    /** Present from the first attempt to join until the client leaves the queue. */
+    private @Nullable Subscription registration;
+
+    /** Present once the client closes. Completes when it has given back all tasks. */
+    private @Nullable CompletableFuture<Void> drained;
 
     /**
      * Creates it. It does nothing before the first call.
@@ -87,7 +110,8 @@ final class TaskTaker {
                 null,
                 SuspensionPolicy.UNTIL_DEADLINE);
         this.flow = new SerialExecutor(store.toString(), Runnable::run);
-        this.open = new OpenTasks(client, store, flow, this::changed);
+        this.board = new TaskBoard(store.keys().open(), now());
+        this.open = new OpenTasks(client, store, board, flow, this::changed);
         this.patience = new LaneTimer(client.delays(), flow);
         this.rest = new LaneTimer(client.delays(), flow);
     }
@@ -95,6 +119,7 @@ final class TaskTaker {
     /** A caller who waits for a task. */
     private final class Request {
 
+        private final TaskQueueOptions options;
         private final Executor completion;
         private final CompletableFuture<TaskLease> result = new CompletableFuture<>();
         private @Nullable HeldTask offered;
@@ -102,7 +127,11 @@ final class TaskTaker {
         /** Whether the result is, or is about to be, the task. */
         private volatile boolean delivered;
 
-        Request(Executor completion) {
+        /** Whether a task was given back in favour of an older one. Once is enough to bring the board up to date. */
+        private boolean hasSwapped;
+
+        Request(TaskQueueOptions options, Executor completion) {
+            this.options = options;
             this.completion = completion;
         }
 
@@ -113,6 +142,7 @@ final class TaskTaker {
                 task.withdraw();
                 return;
             }
+            task.start();
             // A request that fails withdraws its task.
             CallbackExecutor.deliver(completion, task, () -> complete(task), result::completeExceptionally);
         }
@@ -147,8 +177,8 @@ final class TaskTaker {
      *
      * @param completion completes the future
      */
-    CompletableFuture<TaskLease> take(Executor completion) {
-        Request request = new Request(completion);
+    CompletableFuture<TaskLease> take(TaskQueueOptions options, Executor completion) {
+        Request request = new Request(options, completion);
         request.result.whenComplete((task, failure) -> {
             if (!request.delivered) {
                 flow.execute(() -> {
@@ -176,6 +206,10 @@ final class TaskTaker {
 
     /** Gives tasks to the callers, or makes sure that it is called again when that may be possible. */
     private void serve() {
+        if (drained != null) {
+            drain(drained);
+            return;
+        }
         if (requests.isEmpty()) {
             rest.set(LINGER, this::rest);
             return;
@@ -186,29 +220,41 @@ final class TaskTaker {
             join();
             return;
         }
-        if (open.isWatched()) {
+        if (returning(current).findAny().isPresent()) {
+            // That task may be the oldest one.
+            return;
+        }
+        if (open.isCurrent()) {
             ready.clear();
-            ready.addAll(open.due(current.ticket()));
+            ready.addAll(board.due(current.ticket(), now()));
         }
         while (!requests.isEmpty() && !ready.isEmpty()) {
             take(current, ready.remove(), requests.remove());
         }
         if (requests.isEmpty()) {
             stopWatchingIfSeveralAreKnown(current);
-        } else if (!open.isWatched()) {
+        } else if (open.isCurrent()) {
+            board.untilDue(now()).ifPresent(wait -> patience.set(wait, this::serve));
+        } else {
             open.watch();
-        } else if (!open.isEmpty()) {
-            // The tasks come first to other consumers, which may be busy.
-            patience.set(TaskBoard.PATIENCE, this::serve);
         }
     }
 
+    private long now() {
+        return client.sessions().ticker().nanos();
+    }
+
+    /** Returns the tasks that are on their way back to the queue and may be taken at once. */
+    private static Stream<StoredTask> returning(ConsumerPlace by) {
+        return by.tasks().stream().flatMap(held -> held.returnedWithoutDelay().stream());
+    }
+
     private void stopWatchingIfSeveralAreKnown(ConsumerPlace current) {
-        if (open.isWatched()) {
-            List<StoredTask> share = open.share(current.ticket());
-            if (share.size() >= SEVERAL) {
+        if (open.isCurrent() && board.isAlone(current.ticket()) && !board.hasDelays()) {
+            List<StoredTask> due = board.due(current.ticket(), now());
+            if (due.size() >= SEVERAL) {
                 stopWatching();
-                ready.addAll(share);
+                ready.addAll(due);
             }
         }
     }
@@ -228,17 +274,86 @@ final class TaskTaker {
         }
     }
 
+    // ---- leaving
+
     /** Leaves the consumers, unless the client has tasks. The others leave some tasks to each consumer for a moment. */
     private void rest() {
+        if (board.hasDelays() && !client.sessions().isClosed()) {
+            // Without the board, all delays would start again. A caller that takes a task now and then would never get
+            // these.
+            open.watch();
+            rest.set(LINGER, this::rest);
+            return;
+        }
         stopWatching();
+        if (isBusy()) {
+            return;
+        }
+        Subscription registered = registration;
+        registration = null;
+        if (registered != null) {
+            leave().whenComplete((left, failure) -> registered.close());
+        }
+        onRest.accept(this);
+    }
+
+    private boolean isBusy() {
+        return joining || taking > 0 || (place != null && place.hasTasks());
+    }
+
+    private CompletableFuture<Void> leave() {
         ConsumerPlace current = place;
-        if (current != null && !current.hasTasks()) {
-            place = null;
-            current.ownership().closeAsync();
+        place = null;
+        CompletableFuture<Void> gone = current == null
+                ? CompletableFuture.completedFuture(null)
+                : current.ownership().closeAsync();
+        return gone.thenCompose(done -> store.removeIfEmpty());
+    }
+
+    /**
+     * Gives back all tasks without a failure and leaves, because the client closes. The future completes early if the backend does not answer. The
+     * tasks then return with the end of the session, as after a crash.
+     */
+    private CompletableFuture<Void> shutDown() {
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        flow.execute(() -> {
+            CompletableFuture<Void> idle = new CompletableFuture<>();
+            drained = idle;
+            rest.close();
+            stopWatching();
+            Session session = client.sessions().openSession();
+            if (session == null || session.state() != SessionState.CONNECTED) {
+                over.complete(null);
+            } else {
+                Subscription lost = session.onState(state -> over.complete(null));
+                Subscription late = client.after(LONGEST_SHUTDOWN, () -> over.complete(null));
+                over.whenComplete((done, failure) -> List.of(lost, late).forEach(Subscription::close));
+                idle.thenCompose(done -> CompletableFuture.allOf(storeDelays(session), leave()))
+                        .whenComplete((done, failure) -> over.complete(null));
+            }
+            serve();
+        });
+        return over;
+    }
+
+    private void drain(CompletableFuture<Void> idle) {
+        failAll(new SessionClosedException("this client is closed; open another"));
+        if (place != null) {
+            place.tasks().forEach(HeldTask::shutDown);
         }
-        if (place == null) {
-            onRest.accept(this);
+        if (!isBusy()) {
+            idle.complete(null);
         }
+    }
+
+    /** Stores the rest of each delay, so that a delay also ends if no consumer lives as long as it lasts. */
+    private CompletableFuture<Void> storeDelays(Session session) {
+        List<CompletableFuture<?>> commits = new ArrayList<>();
+        board.remainingDelays(MAX_STORED_DELAYS, now())
+                .forEach((task, delay) -> commits.add(Failures.commit(
+                        session,
+                        TaskStore.replacing(task, store.delayed(task, delay)).build())));
+        return CompletableFuture.allOf(commits.toArray(CompletableFuture<?>[]::new));
     }
 
     // ---- the place among the consumers
@@ -254,6 +369,8 @@ final class TaskTaker {
                 if (joined != null) {
                     joined.lost(cause);
                 }
+                // The lost tasks come before the known ones.
+                ready.clear();
                 serve();
             });
         }
@@ -264,6 +381,9 @@ final class TaskTaker {
             return;
         }
         joining = true;
+        if (registration == null) {
+            registration = client.openRecipes().addLast(this::shutDown);
+        }
         Joining attempt = new Joining();
         new Acquisition<>(
                         client.sessions(),
@@ -279,10 +399,10 @@ final class TaskTaker {
                     if (ownership != null) {
                         place = new ConsumerPlace(ownership);
                         attempt.joined = place;
-                        serve();
                     } else {
                         failAll(Failures.of(failure));
                     }
+                    serve();
                 }));
     }
 
@@ -295,17 +415,25 @@ final class TaskTaker {
     // ---- taking one task
 
     private void take(ConsumerPlace by, StoredTask free, Request request) {
-        open.remove(free);
+        board.remove(free);
+        taking++;
         StoredTask taken = store.taken(free, by.ticket());
-        Commit commit = TaskStore.replacing(free, taken).guard(by.guard()).build();
+        // The creation comes first: on ZooKeeper, a watch then reads both changes with one request.
+        Commit commit = Commit.builder()
+                .guard(by.guard())
+                .create(taken.key(), taken.value())
+                .delete(free.key())
+                .build();
         // Sent together with the commit. The payload never changes.
         CompletableFuture<Optional<Bytes>> payload = payload(by.session(), free);
         Failures.commit(by.session(), commit)
                 .whenComplete((result, failure) -> flow.execute(() -> {
                     if (result == null) {
-                        refused(by, taken, request, Failures.of(failure));
+                        taking--;
+                        refused(by, free, taken, request, Failures.of(failure));
                     } else {
                         payload.whenComplete((found, unread) -> flow.execute(() -> {
+                            taking--;
                             if (found == null) {
                                 unread(by, taken, request, Failures.of(unread));
                             } else {
@@ -326,7 +454,7 @@ final class TaskTaker {
 
     /** Gives back a task whose payload the backend did not send. The task is not at fault, so this delivery does not count. */
     private void unread(ConsumerPlace by, StoredTask task, Request request, QuorateException cause) {
-        HeldTask held = held(by, task, 0, Bytes.EMPTY);
+        HeldTask held = held(by, task, 0, Bytes.EMPTY, request);
         by.add(held);
         held.withdraw();
         if (by.ownership().isHeld()) {
@@ -338,9 +466,13 @@ final class TaskTaker {
     }
 
     private void taken(ConsumerPlace by, StoredTask task, long token, Optional<Bytes> payload, Request request) {
-        HeldTask held = held(by, task, token, payload.orElse(Bytes.EMPTY));
+        HeldTask held = held(by, task, token, payload.orElse(Bytes.EMPTY), request);
         by.add(held);
-        if (payload.isPresent()) {
+        if (drained != null || (!request.hasSwapped && hasOvertaken(by, task))) {
+            request.hasSwapped = true;
+            held.withdraw();
+            repeat(request);
+        } else if (payload.isPresent()) {
             request.deliver(held);
         } else {
             log.warn("The payload of {} could not be read; the task returns to its queue", held);
@@ -349,23 +481,42 @@ final class TaskTaker {
         }
     }
 
-    private HeldTask held(ConsumerPlace by, StoredTask task, long token, Bytes payload) {
-        return new HeldTask(client, store, by, task, token, payload, ended -> flow.execute(() -> ended(by, ended)));
+    /** The board may have been out of date when the task was chosen. A commit completes after all earlier batches, so it is not now. */
+    private boolean hasOvertaken(ConsumerPlace by, StoredTask task) {
+        return board.hasFreeTaskBefore(task)
+                || returning(by).anyMatch(other -> StoredTask.OLDEST_FIRST.compare(other, task) < 0);
+    }
+
+    private HeldTask held(ConsumerPlace by, StoredTask task, long token, Bytes payload, Request request) {
+        return new HeldTask(
+                client,
+                store,
+                by,
+                task,
+                token,
+                payload,
+                request.options,
+                ended -> flow.execute(() -> ended(by, ended)));
     }
 
     private void ended(ConsumerPlace by, HeldTask task) {
         by.remove(task);
-        if (!by.hasTasks() && requests.isEmpty()) {
-            serve();
+        if (task.isReturned() && drained == null) {
+            // The task may come before the known ones, or have a delay that this client must measure.
+            ready.clear();
+            open.watch();
         }
+        serve();
     }
 
-    private void refused(ConsumerPlace by, StoredTask taken, Request request, QuorateException cause) {
+    private void refused(ConsumerPlace by, StoredTask free, StoredTask taken, Request request, QuorateException cause) {
         boolean isPlaceGone = cause instanceof CommitFailedException refused
                 && refused.key().equals(by.guard().key());
-        if (cause instanceof CommitFailedException && !isPlaceGone) {
+        if (cause instanceof CommitFailedException refused
+                && List.of(free.key(), taken.key()).contains(refused.key())) {
             // Another consumer was faster, so the other tasks that this client knows may be taken as well.
             ready.clear();
+            board.contended(now());
             repeat(request);
             return;
         }
@@ -376,7 +527,7 @@ final class TaskTaker {
             by.ownership().lose(LossCause.ENTRY_DELETED);
         } else if (cause instanceof OutcomeUnknownException) {
             // If the client has taken the task, no caller would ever get it.
-            held(by, taken, 0, Bytes.EMPTY).withdraw();
+            held(by, taken, 0, Bytes.EMPTY, request).withdraw();
         } else if (by.ownership().isHeld()) {
             request.fail(cause);
             serve();

@@ -13,8 +13,10 @@
  * {queue}/payloads/{id}                    the payload of a task, if it is large
  * </pre>
  *
- * <p>A consumer without a task watches what is open. A task that is taken names the ticket of its consumer, who loses all its tasks when that ticket
- * disappears, with its session or by another hand. The other consumers notice that, and look for tasks without a consumer.
+ * <p>A consumer without a task watches all tasks and tickets. A task that is taken names the ticket of its consumer, which loses all its tasks when that
+ * ticket disappears, with its session or by another hand. A task is free in every state in which it names no ticket that exists.
+ *
+ * <p>A failed task stores a delay, not a time. Each consumer measures the delay on its own clock. The last consumer that leaves an empty queue removes its keys.
  */
 @NullMarked
 package io.quorate.internal.queue;

@@ -231,23 +231,26 @@ enum RecipeBug {
     // ---- task queues
 
     /** A task counts as abandoned while its consumer works. */
-    TASK_IS_TAKEN_FROM_ITS_CONSUMER(
-            Source.TASK_STORE, "&& !task.isWornOut() && tasks.owner(task).isEmpty()", "&& !task.isWornOut()"),
+    TASK_IS_TAKEN_FROM_ITS_CONSUMER(Source.TASK_BOARD, "filter(consumers::contains)", "filter(consumer -> false)"),
     /** A task is removed when a consumer receives it. */
-    TASK_IS_REMOVED_TOO_EARLY(
-            Source.TASK_TAKER,
-            "TaskStore.replacing(free, taken).guard(by.guard()).build()",
-            "Commit.builder().delete(free.key()).guard(by.guard()).build()"),
+    TASK_IS_REMOVED_TOO_EARLY(Source.TASK_TAKER, ".create(taken.key(), taken.value())", ""),
     /** A result is stored, but the task stays in the queue. */
     TASK_OUTLIVES_ITS_RESULT(
             Source.TASK_STORE,
             "doomed.forEach(key -> all.add(",
             "if (changes.isEmpty()) doomed.forEach(key -> all.add("),
     /** No consumer takes over the tasks of crashed ones. */
-    ABANDONED_TASKS_STAY(
-            Source.OPEN_TASKS,
-            "mayBeAbandoned |= board.apply(batch, now());",
-            "boolean unused = board.apply(batch, now());"),
+    ABANDONED_TASKS_STAY(Source.TASK_BOARD, "filter(consumers::contains)", "filter(consumer -> true)"),
+    /** A consumer takes over only the tasks of consumers that its watch has shown. */
+    TASK_OF_AN_UNSEEN_CONSUMER_STAYS(
+            Source.TASK_BOARD,
+            "StoredTask.read(put.entry())",
+            "StoredTask.read(put.entry()).filter(task -> batch.initial() || task.consumer().stream().allMatch(name ->"
+                    + " tickets.list().contains(name)"
+                    + " || batch.changes().stream().anyMatch(other -> other.key().name().equals(name))))"),
+    /** A waiting consumer does not notice that the delay of a task is over. */
+    DELAY_OF_A_TASK_NEVER_ENDS(
+            Source.TASK_BOARD, "nanos > 0 ? Duration.ofNanos(nanos)", "nanos > 0 ? Duration.ofDays(1)"),
     /** A task that arrives after its caller has stopped waiting stays with the client. */
     UNWANTED_TASK_IS_KEPT(
             Source.TASK_TAKER, "if (result.isDone()) { task.withdraw(); return; }", "if (result.isDone()) { return; }"),
@@ -387,7 +390,7 @@ enum RecipeBug {
         static final String BALANCE = "recipes/internal/shard/Balance.java";
         static final String TASK_STORE = "recipes/internal/queue/TaskStore.java";
         static final String TASK_TAKER = "recipes/internal/queue/TaskTaker.java";
-        static final String OPEN_TASKS = "recipes/internal/queue/OpenTasks.java";
+        static final String TASK_BOARD = "recipes/internal/queue/TaskBoard.java";
         static final String HELD_TASK = "recipes/internal/queue/HeldTask.java";
         static final String LATCH_PARTS = "recipes/internal/barrier/EntryLatch.java";
         static final String BARRIER_WAIT = "recipes/internal/barrier/QuietWait.java";

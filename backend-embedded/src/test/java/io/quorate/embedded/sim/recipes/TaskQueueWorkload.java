@@ -10,6 +10,7 @@ import io.quorate.embedded.sim.SimulatedEngine;
 import io.quorate.queue.TaskLease;
 import io.quorate.queue.TaskQueue;
 import io.quorate.queue.TaskQueueOptions;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Clients that add numbered tasks to a small queue and process them. They complete tasks, return them, or are too slow.
- * An operator may remove the places of consumers.
+ * An operator may remove the places of consumers. In some schedules one client only consumes, and the others take one task
+ * and exit, so that the consumer may never see them.
  *
  * <p>N18: at any real time, at most one consumer has a task under a proof, and the tokens of a task increase. From its
  * confirmation until its completion, a task is in the queue once. Each result is stored once, and no task with a result
@@ -40,7 +42,10 @@ final class TaskQueueWorkload implements Workload {
     private static final String PADDING = " ".repeat(1_100);
 
     private final SimulatedEngine engine;
-    private final TaskQueueOptions options;
+    private final int maxDeliveries;
+    private final boolean hasVisitors;
+    private @Nullable Instance worker;
+    private final List<Instance> instances = new ArrayList<>();
     private final QueueTruth places;
     private final boolean hasOperator;
     private final List<Work> works = new ArrayList<>();
@@ -59,12 +64,18 @@ final class TaskQueueWorkload implements Workload {
 
     TaskQueueWorkload(SimulatedEngine engine) {
         this.engine = engine;
-        this.options = TaskQueueOptions.builder()
-                .capacity(CAPACITY)
-                .maxDeliveries(engine.random().chance(0.5) ? 2 : 5)
-                .build();
+        this.maxDeliveries = engine.random().chance(0.5) ? 2 : 5;
+        this.hasVisitors = engine.random().chance(0.3);
         this.places = new QueueTruth(engine, ROOT.child("tasks").child("open"), (ticket, ahead) -> true);
         this.hasOperator = engine.random().chance(0.2);
+    }
+
+    private TaskQueueOptions options(int release) {
+        TaskQueueOptions.Builder options = TaskQueueOptions.builder()
+                .capacity(CAPACITY - release % 3)
+                .maxDeliveries(maxDeliveries + release)
+                .retryDelay(Duration.ofMillis(100L * (1 + release % 2)), Duration.ofMillis(400));
+        return (release % 2 == 0 ? options : options.processingTimeout(Duration.ofMillis(500))).build();
     }
 
     /** A task and its consumer. */
@@ -99,20 +110,30 @@ final class TaskQueueWorkload implements Workload {
                 engine.violated("HeldTaskHasEntries", this + " without its entries");
             }
             boolean isSlow = !engine.areFaultsOver() && instance.client.random().chance(0.2);
-            instance.client.later(isSlow ? 2_000 : 100, this::end);
+            RecipeClient client = instance.client;
+            if (hasVisitors && !instance.equals(worker) && !engine.areFaultsOver()) {
+                if (client.random().chance(0.5)) {
+                    client.close();
+                }
+                engine.after(client.random().between(1, 50_000), client::kill);
+            } else {
+                client.later(isSlow ? 2_000 : 100, () -> client.whenNotHanging(this::end));
+            }
         }
 
         private void end() {
             int how = engine.areFaultsOver() ? 0 : instance.client.random().below(10);
             CompletableFuture<?> end;
-            if (how < 7) {
+            if (instance.client.userCode() == RecipeClient.UserCode.FAILS) {
+                end = lease.closeAsync();
+            } else if (how < 7) {
                 Key result = RESULTS.child(number + "-" + lease.token());
                 end = lease.doneAsync(Commit.builder().create(result, null).build());
             } else if (how < 8) {
                 withoutResult.add(number);
                 end = lease.doneAsync();
             } else {
-                end = lease.closeAsync();
+                end = instance.client.random().chance(0.3) ? lease.releaseAsync() : lease.closeAsync();
             }
             instance.client.trace(() -> "ends " + this + " in way " + how);
             end.whenComplete((done, failure) -> {
@@ -141,7 +162,7 @@ final class TaskQueueWorkload implements Workload {
 
         Instance(RecipeClient client) {
             this.client = client;
-            this.queue = client.quorate().taskQueue(NAME, options);
+            this.queue = client.quorate().taskQueue(NAME, options(client.release()));
         }
 
         void takeLater() {
@@ -162,6 +183,21 @@ final class TaskQueueWorkload implements Workload {
                     new Work(this, lease).begin();
                 }
             });
+        }
+
+        /** Takes a task that the worker may not have seen yet. */
+        void visit() {
+            if (!engine.areFaultsOver() && !client.isClosing()) {
+                put();
+                take();
+            }
+        }
+
+        /** A request would bring the watch of the worker up to date. */
+        void putBackAfterTheFaults() {
+            if (engine.areFaultsOver()) {
+                putBack();
+            }
         }
 
         void put() {
@@ -200,12 +236,43 @@ final class TaskQueueWorkload implements Workload {
     @Override
     public void join(RecipeClient client) {
         Instance instance = new Instance(client);
-        client.soon(instance::take);
+        instances.add(instance);
+        if (!hasVisitors) {
+            client.soon(instance::take);
+        } else if (!hasWorker()) {
+            worker = instance;
+            client.soon(instance::take);
+            client.repeat(1_000, () -> !client.isClosing(), instance::putBackAfterTheFaults);
+            return;
+        } else if (!engine.areFaultsOver()) {
+            client.later(1_000, instance::visit);
+        }
         client.repeat(300, () -> !engine.areFaultsOver(), instance::put);
         client.repeat(1_000, () -> !client.isClosing(), instance::putBack);
         if (hasOperator) {
             client.repeat(2_000, () -> !engine.areFaultsOver(), () -> places.removeSome(client));
         }
+    }
+
+    private boolean hasWorker() {
+        return worker != null && worker.client.isAlive() && !worker.client.isClosing();
+    }
+
+    @Override
+    public void faultsEnded() {
+        if (hasVisitors && !hasWorker()) {
+            Instance next = instances.stream()
+                    .filter(instance -> instance.client.isAlive())
+                    .findFirst()
+                    .orElseThrow();
+            worker = next;
+            next.takeLater();
+        }
+    }
+
+    @Override
+    public boolean knowsDeployments() {
+        return true;
     }
 
     // ---- checks

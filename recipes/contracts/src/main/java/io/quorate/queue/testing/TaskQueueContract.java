@@ -196,8 +196,12 @@ public abstract class TaskQueueContract extends RecipeContract {
     }
 
     @Test
-    void taskIsSetAsideAfterFiveDeliveries() {
-        TaskQueue queue = open("a").taskQueue(NAME);
+    void taskIsSetAsideAfterItsLastDelivery() {
+        TaskQueueOptions five = TaskQueueOptions.builder()
+                .maxDeliveries(5)
+                .retryDelay(Duration.ZERO, Duration.ZERO)
+                .build();
+        TaskQueue queue = open("a").taskQueue(NAME, five);
         put(queue, "bad");
         for (int i = 1; i <= 5; i++) {
             TaskLease task = take(queue);

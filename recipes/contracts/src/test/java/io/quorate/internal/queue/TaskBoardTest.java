@@ -8,6 +8,7 @@ import io.quorate.Key;
 import io.quorate.SessionId;
 import io.quorate.spi.WatchBatch;
 import io.quorate.spi.WatchBatch.Change;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -39,12 +40,23 @@ class TaskBoardTest {
 
     private Change task(int slot) {
         StoredTask task = new StoredTask(
-                QUEUE, "a-" + revision, 0, 0, Instant.EPOCH, slot, 0, 5, Optional.empty(), Optional.of(Bytes.EMPTY));
+                QUEUE,
+                "a-" + revision,
+                0,
+                0,
+                Instant.EPOCH,
+                slot,
+                0,
+                5,
+                0,
+                Duration.ZERO,
+                Optional.empty(),
+                Optional.of(Bytes.EMPTY));
         return new Change.Put(entry(task.key(), task.value(), null));
     }
 
     private static TaskBoard board(List<Change> changes) {
-        TaskBoard board = new TaskBoard(QUEUE);
+        TaskBoard board = new TaskBoard(QUEUE, 0);
         board.apply(new WatchBatch(1_000, true, false, changes), 0);
         return board;
     }
@@ -62,7 +74,6 @@ class TaskBoardTest {
         TaskBoard board = board(changes);
 
         assertThat(slots(board.due(tickets.get(0), 0))).containsExactly(7, 3, 5);
-        assertThat(slots(board.share(tickets.get(0)))).containsExactly(7, 3, 5);
     }
 
     @Test
@@ -90,12 +101,42 @@ class TaskBoardTest {
     }
 
     @Test
-    void departureOfAConsumerIsReported() {
-        TaskBoard board = board(List.of(ticket(), ticket()));
+    void consumerThatLostARaceWaitsForItsTurnAgain() {
+        TaskBoard board = board(List.of(ticket(), ticket(), task(1)));
 
-        assertThat(board.apply(batch(ticket(), task(0)), 0)).isFalse();
-        assertThat(board.apply(batch(new Change.Removed(QUEUE.child(tickets.get(1)))), 0))
-                .isTrue();
+        board.contended(100 * MILLI);
+
+        assertThat(board.due(tickets.get(0), 109 * MILLI)).isEmpty();
+        assertThat(board.due(tickets.get(0), 110 * MILLI)).hasSize(1);
+    }
+
+    @Test
+    void takenTaskIsFreeOnlyWithoutItsConsumer() {
+        TaskBoard board = board(List.of(ticket()));
+
+        board.apply(batch(ticket(), firstFormat("~a-1.1", tickets.get(1))), 0);
+        assertThat(board.untilDue(0)).isEmpty();
+        board.apply(batch(new Change.Removed(QUEUE.child(tickets.get(1)))), 0);
+
+        assertThat(board.due(tickets.get(0), 0)).hasSize(1);
+    }
+
+    @Test
+    void taskOfAConsumerThatWasNeverSeenIsFree() {
+        TaskBoard board = board(List.of(ticket()));
+
+        board.apply(batch(firstFormat("~a-1.1", "c-unseen")), 0);
+
+        assertThat(board.due(tickets.get(0), 0)).singleElement().satisfies(task -> {
+            assertThat(task.failures()).isOne();
+            assertThat(task.payload()).contains(Bytes.utf8("42"));
+        });
+    }
+
+    /** Returns a taken task as an earlier release has stored it. */
+    private Change firstFormat(String name, String consumer) {
+        Bytes value = Bytes.utf8("quorate task 1 7 0 1 5 " + consumer + " here\n42");
+        return new Change.Put(entry(Key.of("/taken").child(name), value, null));
     }
 
     private static WatchBatch batch(Change... changes) {
@@ -112,17 +153,17 @@ class TaskBoardTest {
         changes.add(task(0));
         TaskBoard board = board(changes);
 
-        assertThat(board.share(tickets.get(0))).isEmpty();
-        assertThat(board.due(tickets.get(0), 10 * MILLI)).hasSize(128);
+        assertThat(board.due(tickets.get(0), 0)).isEmpty();
+        assertThat(board.due(tickets.get(0), 10 * MILLI)).hasSize(129);
     }
 
     @Test
     void entriesOfOtherProgramsAreNoTasks() {
         List<Change> changes = new ArrayList<>(List.of(ticket()));
         changes.add(new Change.Put(entry(QUEUE.child("~note"), Bytes.utf8("remember the milk"), null)));
-        changes.add(new Change.Put(entry(QUEUE.child("~a-1.0"), Bytes.utf8("quorate task 2 new\n"), null)));
+        changes.add(new Change.Put(entry(QUEUE.child("~a-1.0"), Bytes.utf8("quorate task 3 new\n"), null)));
         changes.add(new Change.Put(entry(QUEUE.child("~a-2.0"), null, null)));
 
-        assertThat(board(changes).isEmpty()).isTrue();
+        assertThat(board(changes).untilDue(0)).isEmpty();
     }
 }

@@ -1,0 +1,342 @@
+package io.quorate.queue;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.Bytes;
+import io.quorate.Key;
+import io.quorate.OwnershipLostException;
+import io.quorate.Quorate;
+import io.quorate.Subscription;
+import io.quorate.lease.Lease;
+import io.quorate.spi.Listing;
+import io.quorate.spi.Read;
+import io.quorate.spi.Session;
+import io.quorate.spi.testing.BackendFixture;
+import io.quorate.spi.testing.ModelFixture;
+import io.quorate.spi.testing.VirtualTime;
+import io.quorate.testing.RecipeContract;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Task queues during outages and deployments, in virtual time. */
+final class TaskOutageTest extends RecipeContract {
+
+    private static final String NAME = "orders";
+
+    @Override
+    public BackendFixture newFixture() {
+        return new ModelFixture(1, Duration.ofMillis(1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void consumerThatMissedAnotherOneGetsItsTask(boolean crashes) {
+        Quorate worker = open("worker", Duration.ofSeconds(10));
+        CompletableFuture<TaskLease> next = worker.taskQueue(NAME).takeAsync();
+        time().advance(Duration.ofSeconds(1));
+        Session paused = session(worker);
+        fixture().cut(paused);
+
+        Quorate visitor = open("visitor");
+        put(visitor.taskQueue(NAME), 1);
+        await(visitor.taskQueue(NAME).takeAsync());
+        if (crashes) {
+            fixture().expire(session(visitor));
+        }
+        await(visitor.closeAsync());
+        fixture().restore(paused);
+
+        assertThat(await(next).deliveries()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 600})
+    void defaultsOutlastAnOutageOfTheDatabase(int seconds) {
+        int tasks = seconds == 3 ? 100 : 10;
+        TaskQueue queue = open("producer").taskQueue(NAME);
+        put(queue, tasks);
+        List<TaskLease> done = new ArrayList<>();
+        Duration end = now().plusSeconds(seconds);
+        for (String owner : List.of("a", "b", "c")) {
+            work(open(owner).taskQueue(NAME), task -> {
+                if (now().compareTo(end) < 0) {
+                    task.close();
+                } else {
+                    task.doneAsync().thenRun(() -> done.add(task));
+                }
+            });
+        }
+
+        time().advance(Duration.ofSeconds(seconds + Math.min(seconds, 31)));
+
+        assertThat(await(queue.viewAsync()).setAside().size()).isZero();
+        assertThat(done).hasSize(tasks);
+    }
+
+    @Test
+    void delayDoublesAcrossConsumersUpToItsLimit() {
+        List<TaskQueue> queues = List.of(open("a").taskQueue(NAME), open("b").taskQueue(NAME));
+        put(queues.get(0), 1);
+        List<Long> delays = new ArrayList<>();
+        Duration begin = now();
+
+        for (int i = 0; i < TaskQueueOptions.DEFAULT_MAX_DELIVERIES; i++) {
+            Duration before = now();
+            await(await(queues.get(i % 2).takeAsync()).closeAsync());
+            delays.add(now().minus(before).plusMillis(500).toSeconds());
+        }
+
+        assertThat(delays).startsWith(0L, 0L, 1L, 2L, 4L, 8L, 16L, 30L, 30L).endsWith(30L);
+        assertThat(now().minus(begin).toMinutes()).isEqualTo(12);
+        assertThat(await(queues.get(0).viewAsync()).setAside()).hasSize(1);
+    }
+
+    @Test
+    void delayedTaskIsOvertakenAndThenComesFirst() {
+        TaskQueue queue = open("a").taskQueue(NAME);
+        put(queue, 10);
+        failTwice(queue);
+
+        assertThat(await(queue.takeAsync()).payload().utf8()).isEqualTo("1");
+        time().advance(Duration.ofSeconds(1));
+
+        assertThat(await(queue.takeAsync()).payload().utf8()).isEqualTo("0");
+    }
+
+    @Test
+    void delayEndsForAConsumerThatAsksNowAndThen() {
+        TaskQueue queue = open("a").taskQueue(NAME, delay(Duration.ofSeconds(30)));
+        put(queue, 1);
+        failTwice(queue);
+
+        time().advance(Duration.ofSeconds(20));
+        assertThat(take(queue, Duration.ofSeconds(1))).isEmpty();
+        time().advance(Duration.ofSeconds(20));
+
+        assertThat(take(queue, Duration.ofSeconds(1))).isPresent();
+    }
+
+    @Test
+    void delayContinuesOnTheNextSession() {
+        Quorate client = open("a");
+        TaskQueue queue = client.taskQueue(NAME, delay(Duration.ofSeconds(30)));
+        put(queue, 1);
+        failTwice(queue);
+        time().advance(Duration.ofSeconds(20));
+
+        fixture().expire(session(client));
+
+        assertThat(take(queue, Duration.ofSeconds(9))).isEmpty();
+        assertThat(take(queue, Duration.ofSeconds(2))).isPresent();
+    }
+
+    @Test
+    void delayEndsForShortLivedConsumers() {
+        Quorate first = open("a");
+        TaskQueue queue = first.taskQueue(NAME, delay(Duration.ofSeconds(10)));
+        put(queue, 1);
+        failTwice(queue);
+        await(first.closeAsync());
+        List<Boolean> found = new ArrayList<>();
+
+        for (int run = 0; run < 3; run++) {
+            Quorate consumer = open("a");
+            found.add(take(consumer.taskQueue(NAME), Duration.ofSeconds(4)).isPresent());
+            await(consumer.closeAsync());
+        }
+
+        assertThat(found).containsExactly(false, false, true);
+    }
+
+    @Test
+    void releasedTaskKeepsItsPlaceAndItsDeliveries() {
+        TaskQueue queue = open("a")
+                .taskQueue(NAME, TaskQueueOptions.builder().maxDeliveries(1).build());
+        put(queue, 10);
+
+        for (int i = 1; i <= 3; i++) {
+            try (TaskLease task = await(queue.takeAsync())) {
+                assertThat(task.payload().utf8()).isEqualTo("0");
+                assertThat(task.deliveries()).isEqualTo(i);
+                task.release();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 8, 10, 12, 14, 16, 18, 20, 24, 28})
+    void shutdownDuringATakeIsNoFailure(int millis) {
+        TaskQueue queue = open("producer")
+                .taskQueue(NAME, TaskQueueOptions.builder().maxDeliveries(1).build());
+        put(queue, 1);
+        Quorate consumer = open("a");
+        CompletableFuture<TaskLease> next = consumer.taskQueue(NAME).takeAsync();
+        time().advance(Duration.ofMillis(millis));
+
+        await(consumer.closeAsync());
+
+        eventually(next::isDone, "the call has ended");
+        assertThat(await(queue.viewAsync()).waiting()).hasSize(1);
+    }
+
+    @Test
+    void takeThatWasCancelledDoesNotChangeTheOrder() {
+        TaskQueue queue = open("a").taskQueue(NAME);
+        put(queue, 10);
+        await(await(queue.takeAsync()).doneAsync());
+
+        queue.takeAsync().cancel(false);
+
+        assertThat(await(queue.takeAsync()).payload().utf8()).isEqualTo("1");
+    }
+
+    @Test
+    void consumerWithALateWatchKeepsTheOrder() {
+        Quorate late = open("late", Duration.ofSeconds(10));
+        TaskQueue other = open("other").taskQueue(NAME);
+        put(other, 3);
+        TaskLease first = await(other.takeAsync());
+        await(await(late.taskQueue(NAME).takeAsync()).doneAsync());
+        Session paused = session(late);
+        fixture().cut(paused);
+        await(first.releaseAsync());
+
+        CompletableFuture<TaskLease> next = late.taskQueue(NAME).takeAsync();
+        time().advance(Duration.ofMillis(100));
+        fixture().restore(paused);
+
+        assertThat(await(next).payload().utf8()).isEqualTo("0");
+    }
+
+    @Test
+    void hangingConsumerLosesItsTaskAfterTheTimeout() {
+        TaskQueueOptions limited = TaskQueueOptions.builder()
+                .maxDeliveries(2)
+                .processingTimeout(Duration.ofMinutes(1))
+                .build();
+        TaskQueue a = open("a").taskQueue(NAME, limited);
+        TaskQueue b = open("b").taskQueue(NAME, limited);
+        put(a, 1);
+        TaskLease hanging = await(a.takeAsync());
+        List<Lease.LossCause> causes = new ArrayList<>();
+        hanging.onLost(causes::add);
+
+        assertThat(take(b, Duration.ofMillis(59_900))).isEmpty();
+        assertThat(hanging.remaining()).isBetween(Duration.ofMillis(1), Duration.ofMillis(100));
+        assertThat(take(b, Duration.ofSeconds(1))).isPresent();
+
+        assertThat(hanging.state()).isEqualTo(Lease.State.LOST);
+        assertThat(causes).containsExactly(Lease.LossCause.DEADLINE_PASSED);
+        assertThatThrownBy(() -> await(hanging.doneAsync()))
+                .isInstanceOf(OwnershipLostException.class)
+                .hasMessageContaining("processing timeout");
+        time().advance(Duration.ofSeconds(61));
+        assertThat(await(a.viewAsync()).setAside()).hasSize(1);
+    }
+
+    @Test
+    void restartedConsumerGetsItsTaskWhenItsOldSessionEnds() {
+        Quorate old = open("a", Duration.ofSeconds(10));
+        put(old.taskQueue(NAME), 2);
+        TaskLease lost = await(old.taskQueue(NAME).takeAsync());
+        Session killed = session(old);
+        fixture().hang(killed);
+        TaskQueue queue = open("a").taskQueue(NAME);
+
+        assertThat(take(queue, Duration.ofSeconds(1)).orElseThrow().payload().utf8())
+                .isEqualTo("1");
+        assertThat(take(queue, Duration.ofSeconds(11)).orElseThrow().payload().utf8())
+                .isEqualTo("0");
+
+        assertThat(lost.isHeld()).isFalse();
+        fixture().restore(killed);
+    }
+
+    @Test
+    void tasksOfAnEarlierReleaseKeepTheirLimits() {
+        TaskQueue before = open("old")
+                .taskQueue(NAME, TaskQueueOptions.builder().maxDeliveries(1).build());
+        put(before, 3);
+        TaskQueue after = open("new")
+                .taskQueue(NAME, TaskQueueOptions.builder().capacity(1).build());
+
+        await(await(after.takeAsync()).closeAsync());
+        await(await(after.takeAsync()).doneAsync());
+        await(await(after.takeAsync()).doneAsync());
+
+        assertThat(await(after.viewAsync()).setAside()).hasSize(1);
+    }
+
+    @Test
+    void optionsOutOfRangeAreRefused() {
+        Duration second = Duration.ofSeconds(1);
+        assertThatThrownBy(TaskQueueOptions.builder().retryDelay(second.negated(), second)::build)
+                .hasMessageContaining("first retry delay");
+        assertThatThrownBy(TaskQueueOptions.builder().retryDelay(second, Duration.ZERO)::build)
+                .hasMessageContaining("longest retry delay");
+        assertThatThrownBy(TaskQueueOptions.builder().processingTimeout(Duration.ZERO)::build)
+                .hasMessageContaining("processing timeout");
+    }
+
+    @Test
+    void idleConsumerRemovesItsEmptyQueue() {
+        Quorate client = open("a");
+        TaskQueue queue = client.taskQueue(NAME);
+        put(queue, 1);
+        await(await(queue.takeAsync()).doneAsync());
+
+        time().advance(Duration.ofSeconds(6));
+
+        assertThat(await(session(client).list(Key.of("/tasks"), Listing.Content.KEYS, Read.LATEST))
+                        .keys())
+                .isEmpty();
+    }
+
+    // ---- short forms
+
+    private static TaskQueueOptions delay(Duration delay) {
+        return TaskQueueOptions.builder().retryDelay(delay, delay).build();
+    }
+
+    private void failTwice(TaskQueue queue) {
+        await(await(queue.takeAsync()).closeAsync());
+        await(await(queue.takeAsync()).closeAsync());
+    }
+
+    private static void work(TaskQueue queue, Consumer<TaskLease> body) {
+        var unused = queue.takeAsync().thenAccept(task -> {
+            body.accept(task);
+            work(queue, body);
+        });
+    }
+
+    private Optional<TaskLease> take(TaskQueue queue, Duration atMost) {
+        CompletableFuture<TaskLease> next = queue.takeAsync();
+        CompletableFuture<Void> late = new CompletableFuture<>();
+        Subscription timer = time().after(atMost, () -> late.complete(null));
+        time().runUntil(() -> next.isDone() || late.isDone());
+        timer.close();
+        return next.cancel(false) ? Optional.empty() : Optional.of(next.join());
+    }
+
+    private void put(TaskQueue queue, int tasks) {
+        IntStream.range(0, tasks).forEach(i -> await(queue.putAsync(Bytes.utf8("" + i))));
+    }
+
+    private VirtualTime time() {
+        return fixture().virtualTime().orElseThrow();
+    }
+
+    private Duration now() {
+        return Duration.ofNanos(time().ticker().nanos());
+    }
+}
