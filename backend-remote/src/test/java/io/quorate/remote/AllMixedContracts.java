@@ -1,6 +1,7 @@
 package io.quorate.remote;
 
 import io.quorate.barrier.testing.BarrierContract;
+import io.quorate.barrier.testing.BarrierDeploymentContract;
 import io.quorate.barrier.testing.LatchContract;
 import io.quorate.breaker.testing.CircuitBreakerContract;
 import io.quorate.breaker.testing.GuardedBackendContract;
@@ -264,6 +265,14 @@ final class AllMixedContracts {
 
     @Nested
     final class ShardSuite extends ShardContract {
+        @Override
+        public BackendFixture newFixture() {
+            return new MixedFixture(OnPort.SERVERS, inProcessFirst);
+        }
+    }
+
+    @Nested
+    final class BarrierDeploymentSuite extends BarrierDeploymentContract {
         @Override
         public BackendFixture newFixture() {
             return new MixedFixture(OnPort.SERVERS, inProcessFirst);

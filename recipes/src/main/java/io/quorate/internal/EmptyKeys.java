@@ -7,6 +7,7 @@ import io.quorate.spi.Session;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** Removes the parents that commits have created for a recipe, once they are empty. The next commit creates them again. */
 public final class EmptyKeys {
@@ -16,17 +17,26 @@ public final class EmptyKeys {
     /**
      * Deletes keys one by one, and stops at the first one that has children. The future never fails.
      *
-     * @param keys keys without a value, children before their parents. The last one is the key of the recipe's name; the keys that
-     *     {@link RecipeKeys} puts above a name follow it
+     * @param keys keys without a value, children before their parents. The last one is the key of the recipe's name; the keys
+     *     {@linkplain #removeAbove above it} follow
      */
     public static CompletableFuture<Void> remove(Session session, List<Key> keys) {
         List<Key> all = new ArrayList<>(keys);
-        Key above = keys.get(keys.size() - 1).parent().orElseThrow();
-        while (RecipeKeys.isAboveNames(above)) {
-            all.add(above);
-            above = above.parent().orElseThrow();
-        }
+        all.addAll(above(keys.get(keys.size() - 1)));
         return removeEach(session, all);
+    }
+
+    /** Deletes the empty keys that {@link RecipeKeys} puts above a name with slashes. The future never fails. */
+    public static CompletableFuture<Void> removeAbove(Session session, Key name) {
+        return removeEach(session, above(name));
+    }
+
+    private static List<Key> above(Key name) {
+        return Stream.iterate(
+                        name.parent().orElseThrow(),
+                        RecipeKeys::isAboveNames,
+                        key -> key.parent().orElseThrow())
+                .toList();
     }
 
     private static CompletableFuture<Void> removeEach(Session session, List<Key> keys) {

@@ -44,6 +44,11 @@ record BarrierState(long revision, long roundRevision, Round round, List<Entry> 
         return tickets.stream().anyMatch(each -> each.key().equals(ticket));
     }
 
+    /** Returns whether the party of a ticket is asked for a sign of life. */
+    boolean isAsked(Key ticket) {
+        return tickets.stream().anyMatch(each -> each.key().equals(ticket) && Namesakes.isAsked(each));
+    }
+
     /** Returns the tickets of the latest round that exist. */
     List<Entry> entered() {
         return tickets.stream().filter(each -> round.has(each.key())).toList();

@@ -10,6 +10,7 @@ import io.quorate.QuorateException;
 import io.quorate.TimeoutExceededException;
 import io.quorate.barrier.DistributedLatch;
 import io.quorate.internal.Client;
+import io.quorate.internal.EmptyKeys;
 import io.quorate.internal.EntryProjection;
 import io.quorate.internal.Failures;
 import io.quorate.internal.LiveWatcher;
@@ -176,7 +177,8 @@ public final class EntryLatch implements DistributedLatch {
     }
 
     private CompletableFuture<Void> resetting() {
-        return client.sessions().call(session -> reset(session, 0));
+        return client.sessions()
+                .call(session -> reset(session, 0).thenCompose(done -> EmptyKeys.removeAbove(session, root)));
     }
 
     /**

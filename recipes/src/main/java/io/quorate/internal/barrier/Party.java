@@ -315,7 +315,8 @@ final class Party implements Arrival, Feed.Listener {
         CompletableFuture<List<Ticket>> asked;
         CompletableFuture<Optional<Entry>> latest;
         try {
-            asked = on.enqueueAll(List.of(queue), Round.label(parties), client.ownerName(), !isWatching);
+            String label = Round.label(parties) + Namesakes.labelSuffix(client.ownerName(), on.id());
+            asked = on.enqueueAll(List.of(queue), label, client.ownerName(), !isWatching);
             latest = isWatching ? CompletableFuture.completedFuture(Optional.empty()) : on.get(queue, Read.ANY);
         } catch (RuntimeException e) {
             end(Failures.of(e));
@@ -367,7 +368,7 @@ final class Party implements Arrival, Feed.Listener {
             line.add(mine.key());
             all = Round.parse(latest.get().value()).next(line, mine.key(), parties);
         }
-        if (all.isEmpty()) {
+        if (all.isEmpty() || Namesakes.areAmong(all)) {
             waitFor(mine);
             return;
         }
@@ -426,18 +427,29 @@ final class Party implements Arrival, Feed.Listener {
             join();
         } else if (late != null) {
             commit(givingUp(now, mine));
+        } else if (now.isAsked(mine.key())) {
+            commit(Commit.builder().update(mine.key(), client.ownerName()).build());
         } else if (Round.parties(now.firstWaiting().key()) != parties) {
             Entry first = now.firstWaiting();
-            end(new IllegalStateException(printable(barrier + " has " + Round.parties(first.key()) + " parties for "
-                    + BarrierState.owners(List.of(first)) + ", but " + parties
-                    + " for this client; use the same number everywhere")));
+            if (areAlive(List.of(first), now)) {
+                end(new IllegalStateException(printable(barrier + " has " + Round.parties(first.key()) + " parties for "
+                        + BarrierState.owners(List.of(first)) + ", but " + parties
+                        + " for this client; use the same number everywhere")));
+            }
         } else {
             List<Key> line = now.tickets().stream().map(Entry::key).toList();
             List<Key> all = now.round().next(line, mine.key(), parties);
-            if (!all.isEmpty()) {
+            if (!all.isEmpty() && areAlive(now.tickets().subList(0, parties), now)) {
                 commit(forAll(all, Commit.builder().update(queue, Round.of(all).format())));
             }
         }
+    }
+
+    /** Returns whether none of some parties may have restarted. Otherwise asks them for a sign of life. */
+    private boolean areAlive(List<Entry> candidates, BarrierState now) {
+        List<Entry> doubtful = Namesakes.doubtful(candidates, now.tickets());
+        Namesakes.question(doubtful).ifPresent(this::commit);
+        return doubtful.isEmpty();
     }
 
     private void hasEntered() {
@@ -530,7 +542,9 @@ final class Party implements Arrival, Feed.Listener {
             return ticket == null ? "the backend did not answer" : "not all parties are there";
         }
         if (stage == Stage.ENTERING && now.entered().isEmpty()) {
-            return now.tickets().size() + " of " + parties + " parties are there";
+            int gone = Namesakes.doubtful(now.tickets(), now.tickets()).size();
+            return now.tickets().size() + " of " + parties + " parties are there"
+                    + (gone == 0 ? "" : ", but " + gone + " of them may be old sessions of restarted ones");
         }
         return "these parties have not left: "
                 + BarrierState.owners(stage == Stage.ENTERING ? now.entered() : now.working());

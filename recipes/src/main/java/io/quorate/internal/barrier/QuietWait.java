@@ -33,7 +33,7 @@ final class QuietWait implements Subscription {
      * Creates it.
      *
      * @param onEnd called once: with the value of the queue if that has a round with the ticket, or with nothing if the party has to look for
-     *     itself, because its ticket or the session may be gone
+     *     itself, because its ticket or the session may be gone, or because it is asked for a sign of life
      */
     QuietWait(Ticket ticket, Executor flow, Consumer<Optional<Entry>> onEnd) {
         this.ticket = ticket;
@@ -70,6 +70,8 @@ final class QuietWait implements Subscription {
             } else if (key.equals(ticket.queue())
                     && Round.parse(put.entry().value()).has(ticket.key())) {
                 flow.execute(() -> end(Optional.of(put.entry())));
+            } else if (Namesakes.isAsked(put.entry())) {
+                flow.execute(() -> end(Optional.empty()));
             }
         }
 

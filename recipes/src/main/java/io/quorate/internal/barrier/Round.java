@@ -7,6 +7,8 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +23,7 @@ record Round(Set<String> tickets, boolean isClosed) {
     static final Round NONE = new Round(Set.of(), true);
 
     private static final String LABEL = "of";
+    private static final Pattern PARTIES = Pattern.compile(LABEL + "(\\d{1,3})(n.*)?");
     private static final String OPEN = "open";
     private static final String CLOSED = "closed";
 
@@ -41,7 +44,7 @@ record Round(Set<String> tickets, boolean isClosed) {
         return new Round(new LinkedHashSet<>(lines.subList(1, lines.size())), isClosed);
     }
 
-    /** Returns the label of the tickets of a barrier with this number of parties. */
+    /** Returns the beginning of the label of the tickets of a barrier with this number of parties. */
     static String label(int parties) {
         return LABEL + parties;
     }
@@ -49,7 +52,8 @@ record Round(Set<String> tickets, boolean isClosed) {
     /** Returns the number of parties that a ticket asks for, or 0 if its label is none of ours. */
     static int parties(Key ticket) {
         String label = TicketName.parse(ticket.name()).map(TicketName::label).orElse("");
-        return label.matches(LABEL + "\\d{1,3}") ? Integer.parseInt(label.substring(LABEL.length())) : 0;
+        Matcher parties = PARTIES.matcher(label);
+        return parties.matches() ? Integer.parseInt(parties.group(1)) : 0;
     }
 
     boolean has(Key ticket) {

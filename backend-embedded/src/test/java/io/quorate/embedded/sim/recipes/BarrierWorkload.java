@@ -3,11 +3,12 @@ package io.quorate.embedded.sim.recipes;
 import io.quorate.Bytes;
 import io.quorate.Entry;
 import io.quorate.Key;
+import io.quorate.SessionId;
 import io.quorate.TimeoutExceededException;
 import io.quorate.barrier.Arrival;
-import io.quorate.barrier.DistributedBarrier;
 import io.quorate.barrier.RoundBrokenException;
 import io.quorate.embedded.sim.SimulatedEngine;
+import io.quorate.spi.Session;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Clients that enter a barrier for two, work and leave. Sometimes they give up, or an operator removes parties.
  *
- * <p>N17: each round has two parties, whose tickets existed at its beginning, and no ticket is in two rounds. Rounds
+ * <p>N17: each round has the number of parties that they asked for, whose tickets existed at its beginning, and no ticket is in two rounds. Rounds
  * never overlap. A client enters only in a round. If the barrier reports that it has not entered, it is in none. A
  * round is complete only if both have finished their work, and neither learned that it is broken. After the faults, all
  * clients enter and leave.
@@ -65,7 +66,7 @@ final class BarrierWorkload implements Workload {
     /** A client that repeatedly enters the barrier. */
     private final class Instance {
         private final RecipeClient client;
-        private final DistributedBarrier barrier;
+        private final Set<SessionId> sessions = new HashSet<>();
         private long began;
 
         /** Whether the last attempt was cancelled. Its ticket may appear during the next one. */
@@ -76,7 +77,6 @@ final class BarrierWorkload implements Workload {
 
         Instance(RecipeClient client) {
             this.client = client;
-            this.barrier = client.quorate().barrier(NAME, PARTIES);
         }
 
         void enterLater() {
@@ -93,7 +93,10 @@ final class BarrierWorkload implements Workload {
                     ? PATIENT
                     : Duration.ofMillis(client.random().between(5, 1_500));
             client.trace(() -> "enters within " + atMost);
-            CompletableFuture<Arrival> entering = barrier.enterAsync(atMost);
+            // Releases that disagree on the number cannot enter together, so they agree after the faults.
+            int parties = engine.areFaultsOver() ? PARTIES : PARTIES + client.release() % 2;
+            CompletableFuture<Arrival> entering =
+                    client.quorate().barrier(NAME, parties).enterAsync(atMost);
             if (!engine.areFaultsOver() && client.random().chance(0.1)) {
                 client.later(300, () -> entering.cancel(false));
             }
@@ -122,14 +125,15 @@ final class BarrierWorkload implements Workload {
                 engine.violated("AllEnterOrNone", client.name() + " has entered without a round");
             }
             hasCancelled = false;
-            if (!engine.areFaultsOver() && client.random().chance(0.1)) {
+            if (client.userCode() == RecipeClient.UserCode.FAILS
+                    || (!engine.areFaultsOver() && client.random().chance(0.1))) {
                 client.later(200, () -> {
                     client.trace(() -> "abandons the round");
                     arrival.abandon();
                     enterLater();
                 });
             } else {
-                client.later(200, () -> leave(arrival));
+                client.later(200, () -> client.whenNotHanging(() -> leave(arrival)));
             }
         }
 
@@ -180,7 +184,15 @@ final class BarrierWorkload implements Workload {
         }
 
         private boolean isMine(Entry ticket) {
-            return ticket.createRevision() > began && owner(ticket).equals(client.name());
+            noteSession();
+            return ticket.createRevision() > began && sessions.contains(ticket.owner());
+        }
+
+        void noteSession() {
+            Session session = client.session();
+            if (session != null) {
+                sessions.add(session.id());
+            }
         }
 
         /**
@@ -222,7 +234,9 @@ final class BarrierWorkload implements Workload {
                 .map(name -> engine.committed(QUEUE.child(name), revision))
                 .filter(Objects::nonNull)
                 .toList();
-        if (tickets.size() != PARTIES || names.size() != PARTIES || !admitted.addAll(names)) {
+        if (tickets.size() != names.size()
+                || !names.stream().allMatch(name -> name.matches("of" + names.size() + "\\D.*"))
+                || !admitted.addAll(names)) {
             engine.violated("RoundIsComplete", "at " + revision + " enter " + names + ", and there are " + tickets);
         }
         if (!rounds.isEmpty()
@@ -230,7 +244,19 @@ final class BarrierWorkload implements Workload {
                         .anyMatch(before -> engine.committed(before.key(), revision) != null)) {
             engine.violated("RoundsDoNotOverlap", "at " + revision + " enter " + names);
         }
+        tickets.forEach(ticket -> checkCountsOnce(ticket, tickets));
         rounds.add(new Round(tickets));
+    }
+
+    /** A party must have acted since the arrival of another one with its name, which may be its successor. */
+    private void checkCountsOnce(Entry ticket, List<Entry> round) {
+        for (Entry later : round) {
+            if (owner(later).equals(owner(ticket))
+                    && !Objects.equals(later.owner(), ticket.owner())
+                    && later.createRevision() > ticket.modRevision()) {
+                engine.violated("PartyCountsOnce", owner(ticket) + " enters twice with " + round);
+            }
+        }
     }
 
     private void closed(Round round) {
@@ -258,7 +284,13 @@ final class BarrierWorkload implements Workload {
     }
 
     @Override
+    public boolean knowsDeployments() {
+        return true;
+    }
+
+    @Override
     public void check() {
+        instances.forEach(Instance::noteSession);
         readRounds();
         instances.removeIf(instance -> !instance.client.isAlive());
     }

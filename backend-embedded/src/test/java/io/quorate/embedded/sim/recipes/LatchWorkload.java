@@ -32,11 +32,13 @@ final class LatchWorkload implements Workload {
     private final class Instance {
         private final RecipeClient client;
         private final DistributedLatch latch;
+        private final int parts;
         private boolean hasSeenItOpen;
 
         Instance(RecipeClient client) {
             this.client = client;
-            this.latch = client.quorate().latch(NAME, PARTS.size());
+            this.parts = PARTS.size() - client.release() % 2;
+            this.latch = client.quorate().latch(NAME, parts);
         }
 
         void act() {
@@ -54,7 +56,7 @@ final class LatchWorkload implements Workload {
                 check(
                         open.thenRun(() -> hasSeenItOpen = engine.areFaultsOver()),
                         "waits",
-                        there -> there.size() == PARTS.size());
+                        there -> there.size() >= parts);
             } else {
                 check(latch.resetAsync(), "resets the latch", List::isEmpty);
             }
@@ -70,7 +72,7 @@ final class LatchWorkload implements Workload {
                             "ToldIsTrue",
                             client.name() + " " + what + ", and there is " + partsAt(engine.committedIndex()));
                 }
-                client.later(150, this::act);
+                client.later(150, () -> client.whenNotHanging(this::act));
             });
         }
     }
@@ -95,6 +97,11 @@ final class LatchWorkload implements Workload {
         Instance instance = new Instance(client);
         instances.add(instance);
         client.soon(instance::act);
+    }
+
+    @Override
+    public boolean knowsDeployments() {
+        return true;
     }
 
     @Override

@@ -286,6 +286,8 @@ enum RecipeBug {
     /** A waiting party does not notice that its round has begun. */
     PARTY_MISSES_ITS_ROUND(
             Source.BARRIER_WAIT, "&& Round.parse(put.entry().value()).has(ticket.key())) {", "&& false) {"),
+    /** A process that has restarted enters together with the ticket of its old session. */
+    RESTARTED_PARTY_COUNTS_TWICE(Source.BARRIER_PARTY, "&& areAlive(now.tickets().subList(0, parties), now)", ""),
     /** A client finds a latch open that was reset. */
     LATCH_IS_READ_FROM_AN_OLD_STATE(Source.LATCH_PARTS, "LiveWatcher.startWithLatest(", "LiveWatcher.start("),
     /** A part counts as counted down although the commit has failed. */

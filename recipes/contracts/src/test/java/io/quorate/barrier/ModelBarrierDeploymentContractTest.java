@@ -1,0 +1,25 @@
+package io.quorate.barrier;
+
+import io.quorate.barrier.testing.BarrierDeploymentContract;
+import io.quorate.spi.testing.BackendFixture;
+import io.quorate.spi.testing.ModelFixture;
+import java.time.Duration;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The contract of barriers during deployments on the model backend, each test in several worlds whose random delays differ. */
+@ParameterizedClass
+@ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+final class ModelBarrierDeploymentContractTest extends BarrierDeploymentContract {
+
+    private final long seed;
+
+    ModelBarrierDeploymentContractTest(long seed) {
+        this.seed = seed;
+    }
+
+    @Override
+    public BackendFixture newFixture() {
+        return new ModelFixture(seed, Duration.ofMillis(seed % 4 * 3));
+    }
+}
