@@ -9,6 +9,7 @@ import io.quorate.config.testing.ConfigContract;
 import io.quorate.discovery.testing.DiscoveryContract;
 import io.quorate.group.testing.GroupContract;
 import io.quorate.group.testing.LeaderWatcherContract;
+import io.quorate.job.testing.JobDeploymentContract;
 import io.quorate.job.testing.ScheduledJobContract;
 import io.quorate.leader.testing.LeaderElectionContract;
 import io.quorate.leader.testing.LeaderLatchContract;
@@ -241,6 +242,14 @@ final class AllMixedContracts {
 
     @Nested
     final class RevocationSuite extends RevocationContract {
+        @Override
+        public BackendFixture newFixture() {
+            return new MixedFixture(OnPort.SERVERS, inProcessFirst);
+        }
+    }
+
+    @Nested
+    final class JobDeploymentSuite extends JobDeploymentContract {
         @Override
         public BackendFixture newFixture() {
             return new MixedFixture(OnPort.SERVERS, inProcessFirst);

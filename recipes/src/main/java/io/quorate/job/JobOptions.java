@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 
 /**
- * How a scheduled job behaves. All instances of a job should have the same options.
+ * How a scheduled job behaves. If the instances of a job differ, each one applies its own options.
  *
  * <p>Immutable; made by a {@linkplain #builder builder}.
  */
@@ -76,7 +76,7 @@ public final class JobOptions {
 
     /** The policy for due times that passed while no instance could run the job. */
     public enum MissedRuns {
-        /** They are skipped. */
+        /** They are skipped. Only the latest one runs, if it is within the {@linkplain Builder#tolerance tolerance}. */
         SKIP,
         /** The latest one runs, the others are skipped. */
         LATEST,
@@ -116,8 +116,8 @@ public final class JobOptions {
         }
 
         /**
-         * Sets how late a run may start before its due time counts as missed; 0 to 1,000 days, 5 minutes by default. It should be longer than
-         * the clocks of the instances differ.
+         * Sets how late a run may start with {@link MissedRuns#SKIP}, and by how much the clocks of the instances may differ without a
+         * skipped due time; 0 to 1,000 days, 5 minutes by default.
          */
         public Builder tolerance(Duration value) {
             this.tolerance = value;
@@ -135,8 +135,9 @@ public final class JobOptions {
         }
 
         /**
-         * Sets how long {@link ScheduledJob#close()} waits for the body before another instance may run the job; not negative, 10 seconds by
-         * default.
+         * Sets how long a run in progress may continue after the job or its client is closed; not negative, 10 seconds by default. The
+         * body is then told to stop. It gets one more second, or the grace again if that is shorter, before another instance may run the
+         * job.
          */
         public Builder closeGrace(Duration value) {
             this.closeGrace = value;

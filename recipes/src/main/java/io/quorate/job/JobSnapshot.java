@@ -51,7 +51,7 @@ public record JobSnapshot(long revision, Optional<Instant> nextDueAt, Optional<P
      * @param lastDueAt the last due time that was skipped; otherwise the same as {@code dueAt}
      * @param outcome what became of it
      * @param instance the owner name of the client that ran it, or skipped it
-     * @param token the fencing token of the run
+     * @param token the fencing token of the run; 0 for due times that an instance skipped between its turns
      * @param startedAt when it started, or was skipped, by the clock of that instance
      * @param took how long it took; zero if that is not known
      * @param reason why it failed, was lost or was skipped; otherwise empty

@@ -12,6 +12,8 @@ import java.util.Optional;
  * The due times of a job.
  *
  * <p>All instances of a job compute the due times by themselves, so an implementation must depend on nothing but its argument.
+ * A job also asks for due times in the future, by which it recognises its schedule after a restart. A schedule with other due times is a new
+ * one, and none of its due times before {@link ScheduledJob#start()} runs.
  *
  * <p><b>Daylight saving.</b> A local time that the clocks skip is due once, as much later as they were put forward: 02:30 becomes
  * 03:30. A local time that occurs twice is due the first time only. A cron expression that leaves the hour open, such as
@@ -68,7 +70,8 @@ public interface Schedule {
 
     /**
      * Returns the schedule of a cron expression, as Quartz writes them: with the second in front and perhaps a year at the end. The
-     * days of the week are numbered from 1 for Sunday to 7 for Saturday. All else is as for {@link #cron}.
+     * days of the week are numbered from 1 for Sunday to 7 for Saturday, which {@code L} alone means as well. {@code L-3W} is the weekday
+     * nearest to the third day before the last, and {@code /5} is short for <code>*&#47;5</code>. All else is as for {@link #cron}.
      *
      * @param zone whose local time the expression means
      * @throws IllegalArgumentException if the expression is malformed or never due, naming the field

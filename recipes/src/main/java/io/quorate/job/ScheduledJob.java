@@ -27,7 +27,7 @@ public interface ScheduledJob extends AutoCloseable {
         /**
          * Does the work for one due time, on a thread of its own. To return means that the work is done.
          *
-         * <p>The thread is interrupted when the instance shuts down or is about to lose the run. {@link JobRun#shouldStop()} says the
+         * <p>The thread is interrupted when the instance is about to lose the run, or the close grace has passed. {@link JobRun#shouldStop()} says the
          * same. The body then either finishes soon, or gives up by throwing an exception.
          *
          * @throws Exception if the work is not done
@@ -116,15 +116,16 @@ public interface ScheduledJob extends AutoCloseable {
     CompletableFuture<Void> resumeAsync();
 
     /**
-     * Stops a run of this instance, and takes no further part. Idempotent.
+     * Takes no further part. Idempotent.
      *
-     * <p>No other instance starts a run before the body has ended, or {@link JobOptions#closeGrace()} has passed. The future completes
+     * <p>A run in progress may finish within {@link JobOptions#closeGrace()}. It is then told to stop, and gets at most one more second. No
+     * other instance starts a run before the body has ended, or that time has passed. The future completes
      * once another instance can run the job; it never fails.
      */
     CompletableFuture<Void> closeAsync();
 
     /**
-     * Closes as {@link #closeAsync()} does and waits until the body has ended, at most for the grace. A call by the body itself, in a
+     * Closes as {@link #closeAsync()} does and waits until the body has ended, at most for the grace and a second. A call by the body itself, in a
      * callback, on an event lane, or by an interrupted thread does not wait.
      */
     @Override

@@ -79,6 +79,21 @@ final class QuorateLockProviderTest {
         assertThat(lock.extend(HOUR, Duration.ZERO)).isEmpty();
     }
 
+    /** The reservation of the earlier release applies, but only to its end. */
+    @Test
+    void shorterLockAtLeastForAppliesFromTheNextTask(Quorate ana, Quorate ben, Faults faults) {
+        for (int member = 1; member <= 3; member++) {
+            faults.skewClock(member, HOUR.multipliedBy(-2));
+        }
+        lock(ana, HOUR, HOUR).orElseThrow().unlock();
+        assertThat(lock(ben, HOUR, Duration.ZERO)).isEmpty();
+
+        faults.heal();
+
+        assertUnlocked(ben);
+        assertUnlocked(ben);
+    }
+
     @Test
     void extensionReplacesBothLimits(Quorate ana, Quorate ben) {
         SimpleLock lock = lock(ana, HOUR, HOUR).orElseThrow();

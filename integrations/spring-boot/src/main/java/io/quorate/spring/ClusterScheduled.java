@@ -11,7 +11,8 @@ import java.lang.annotation.Target;
  * instance.
  *
  * <p>The method has no parameter, or a {@link io.quorate.job.JobRun}. It is the body of a {@link io.quorate.job.ScheduledJob} with default options. If
- * you need others, declare a {@code ScheduledJob} as a bean.
+ * you need others, declare a {@code ScheduledJob} as a bean. When the context closes, a run in progress may finish within 10 seconds before it
+ * is interrupted.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

@@ -16,6 +16,7 @@ import io.quorate.lock.LockLease;
 import io.quorate.spi.Backend;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
@@ -66,6 +67,7 @@ final class TwoInstancesTest {
         final CountDownLatch polled = new CountDownLatch(1);
         final CountDownLatch billed = new CountDownLatch(1);
         final CountDownLatch interrupted = new CountDownLatch(1);
+        volatile CountDownLatch reportEnd = new CountDownLatch(0);
         final List<JobRun> reports = new CopyOnWriteArrayList<>();
 
         /** Works until it is interrupted. */
@@ -89,8 +91,9 @@ final class TwoInstancesTest {
 
         /** Due on New Year's Day, and when the test asks for it. */
         @ClusterScheduled(name = "report", cron = "${report.cron:0 0 3 1 1 *}")
-        void report(JobRun run) {
+        void report(JobRun run) throws InterruptedException {
             reports.add(run);
+            reportEnd.await();
         }
     }
 
@@ -203,6 +206,27 @@ final class TwoInstancesTest {
                 .until(() ->
                         job.view().runs().stream().anyMatch(run -> run.outcome() == JobSnapshot.Outcome.SUCCEEDED));
         assertThat(workOf(first).reports.size() + workOf(second).reports.size()).isEqualTo(1);
+    }
+
+    @Test
+    void clusterScheduledMethodFinishesWhileTheContextCloses() throws InterruptedException {
+        first = open(() -> {});
+        Work work = workOf(first);
+        work.polled.await();
+        work.reportEnd = new CountDownLatch(1);
+        reportOf(first).runNow();
+        await().atMost(LIMIT).until(() -> work.reports.size() == 1);
+        second = open(() -> {});
+        ScheduledJob report = reportOf(second);
+
+        CompletableFuture<Void> closed = CompletableFuture.runAsync(first::close);
+        // The leadership of this method is handed over after the jobs are closed.
+        work.interrupted.await();
+
+        assertThat(work.reports.get(0).shouldStop()).isFalse();
+        work.reportEnd.countDown();
+        closed.join();
+        assertThat(report.view().runs().get(0).outcome()).isEqualTo(JobSnapshot.Outcome.SUCCEEDED);
     }
 
     @Test

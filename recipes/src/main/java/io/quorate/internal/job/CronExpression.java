@@ -8,6 +8,7 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.temporal.TemporalAdjusters;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
@@ -60,11 +61,23 @@ final class CronExpression {
             "@midnight", "0 0 * * *",
             "@hourly", "0 * * * *");
 
-    private static final List<String> MONTHS =
-            List.of("JAN", "FEB", "MAR", "APR", "MAY", "JUN", "JUL", "AUG", "SEP", "OCT", "NOV", "DEC");
-    private static final List<String> DAYS = List.of("SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT");
+    private static final List<String> MONTHS = List.of(
+            "JANUARY",
+            "FEBRUARY",
+            "MARCH",
+            "APRIL",
+            "MAY",
+            "JUNE",
+            "JULY",
+            "AUGUST",
+            "SEPTEMBER",
+            "OCTOBER",
+            "NOVEMBER",
+            "DECEMBER");
+    private static final List<String> DAYS =
+            List.of("SUNDAY", "MONDAY", "TUESDAY", "WEDNESDAY", "THURSDAY", "FRIDAY", "SATURDAY");
 
-    private static final Pattern LAST_BUT = Pattern.compile("L-(\\d{1,2})");
+    private static final Pattern LAST_BUT = Pattern.compile("L(?:-(\\d{1,2}))?(W)?");
     private static final Pattern NEAREST_WEEKDAY = Pattern.compile("(\\d{1,2})W");
     private static final Pattern LAST_OF_MONTH = Pattern.compile("(\\w+)L");
     private static final Pattern NTH_OF_MONTH = Pattern.compile("(\\w+)#([1-5])");
@@ -100,7 +113,7 @@ final class CronExpression {
      * @throws IllegalArgumentException if it is malformed or never due, naming the field
      */
     static CronExpression parse(String text) {
-        List<String> fields = fields(MACROS.getOrDefault(text.strip(), text));
+        List<String> fields = fields(MACROS.getOrDefault(text.strip().toLowerCase(Locale.ROOT), text));
         return switch (fields.size()) {
             case 5 -> {
                 List<String> withSecond = new ArrayList<>(List.of("0"));
@@ -132,7 +145,15 @@ final class CronExpression {
                             + " day of the week; nor 7, with the year at the end",
                     null);
         }
-        return create(text, fields, Dialect.QUARTZ);
+        return create(text, fields.stream().map(CronExpression::plain).toList(), Dialect.QUARTZ);
+    }
+
+    /** Removes what Quartz ignores in a field: a step of 0 after a value, and empty parts of a list. */
+    private static String plain(String field) {
+        return Arrays.stream(field.split(",", -1))
+                .filter(part -> !part.isEmpty())
+                .map(part -> part.replaceFirst("^(\\d+|\\*)/0+$", "$1"))
+                .collect(Collectors.joining(","));
     }
 
     private static List<String> fields(String text) {
@@ -175,17 +196,15 @@ final class CronExpression {
     private static Predicate<LocalDate> dayOfMonth(String part) {
         Matcher lastBut = LAST_BUT.matcher(part);
         Matcher nearest = NEAREST_WEEKDAY.matcher(part);
-        if (part.equals("L")) {
-            return date -> date.getDayOfMonth() == date.lengthOfMonth();
-        }
-        if (part.equals("LW")) {
-            return date -> date.equals(nearestWeekday(date, date.lengthOfMonth()));
+        if (lastBut.matches()) {
+            int offset = lastBut.group(1) == null ? 0 : Integer.parseInt(lastBut.group(1));
+            if (lastBut.group(2) == null) {
+                return date -> date.getDayOfMonth() == date.lengthOfMonth() - offset;
+            }
+            return date ->
+                    offset < date.lengthOfMonth() && date.equals(nearestWeekday(date, date.lengthOfMonth() - offset));
         }
         CronField field = new CronField("day of the month", 1, 31);
-        if (lastBut.matches()) {
-            int offset = Integer.parseInt(lastBut.group(1));
-            return date -> date.getDayOfMonth() == date.lengthOfMonth() - offset;
-        }
         if (nearest.matches()) {
             int day = field.value(nearest.group(1));
             return date -> day <= date.lengthOfMonth() && date.equals(nearestWeekday(date, day));
@@ -208,6 +227,9 @@ final class CronExpression {
         CronField field = dialect.daysOfWeek;
         Matcher last = LAST_OF_MONTH.matcher(part);
         Matcher nth = NTH_OF_MONTH.matcher(part);
+        if (part.equals("L") && dialect == Dialect.QUARTZ) {
+            return date -> date.getDayOfWeek() == DayOfWeek.SATURDAY;
+        }
         if (last.matches()) {
             DayOfWeek day = dialect.day(field.value(last.group(1)));
             return date -> date.equals(date.with(TemporalAdjusters.lastInMonth(day)));

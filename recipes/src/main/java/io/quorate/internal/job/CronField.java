@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  */
 record CronField(String name, int min, int max, int first, List<String> names) {
 
-    private static final Pattern PART = Pattern.compile("([^-/]+)(?:-([^-/]+))?(?:/(\\d{1,4}))?");
+    private static final Pattern PART = Pattern.compile("([^-/]+)(?:-([^-/]+))?(?:/(\\d{1,9}))?");
 
     /** Creates a field that takes numbers only. */
     CronField(String name, int min, int max) {
@@ -38,7 +38,7 @@ record CronField(String name, int min, int max, int first, List<String> names) {
     }
 
     private void add(String part, BitSet values) {
-        Matcher matcher = PART.matcher(part);
+        Matcher matcher = PART.matcher(part.startsWith("/") ? "*" + part : part);
         if (!matcher.matches()) {
             throw new IllegalArgumentException("'" + part + "' is not a " + name);
         }
@@ -60,11 +60,13 @@ record CronField(String name, int min, int max, int first, List<String> names) {
         }
     }
 
-    /** Returns a single value, which may be a name. */
+    /** Returns a single value, which may be a name or its first three or more letters. */
     int value(String text) {
-        int named = names.indexOf(text.toUpperCase(Locale.ROOT));
-        if (named >= 0) {
-            return min + named;
+        String upper = text.toUpperCase(Locale.ROOT);
+        for (int i = 0; i < names.size(); i++) {
+            if (upper.length() >= 3 && names.get(i).startsWith(upper)) {
+                return min + i;
+            }
         }
         int value;
         try {

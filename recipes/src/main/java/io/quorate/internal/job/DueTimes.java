@@ -1,20 +1,18 @@
 package io.quorate.internal.job;
 
-import static io.quorate.spi.internal.Printable.printable;
-
 import io.quorate.job.JobOptions;
+import io.quorate.job.JobOptions.MissedRuns;
 import io.quorate.job.JobSnapshot.Outcome;
 import io.quorate.job.JobSnapshot.Run;
-import io.quorate.job.Schedule;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what becomes of the due times of a job: which one runs next, and which ones are skipped. Without effects, but for the user's
- * schedule.
+ * Decides what becomes of the due times of a job: which one runs next, and which ones are skipped. It changes nothing
+ * in the backend. Confined to the flow of the job.
  *
  * <pre>
  *                       claim                    end
@@ -32,8 +30,16 @@ final class DueTimes {
     /** How often a run is repeated whose instance crashed: the body may be the reason. */
     static final int MAX_REPETITIONS = 3;
 
-    private final Schedule schedule;
+    /** A delay that is no absence of the job, such as that of a handover between two instances. */
+    private static final Duration SHORT_DELAY = Duration.ofSeconds(2);
+
+    private static final String MISSED = "no instance could run it in time";
+
+    private final DeployedSchedule schedule;
     private final JobOptions options;
+
+    /** The last time at which this instance saw the job advance, by its own clock. */
+    private @Nullable Instant servedAt;
 
     /** An instance during its turn, which has a fencing token. */
     record Runner(String instance, long token) {}
@@ -43,7 +49,7 @@ final class DueTimes {
      *
      * @param record the record from then on
      * @param run the run that the instance has claimed with it, if there is one to do
-     * @param requested whether somebody asked for that run
+     * @param requested whether a user asked for that run
      */
     record Decision(JobRecord record, Optional<Run> run, boolean requested) {
 
@@ -52,41 +58,75 @@ final class DueTimes {
         }
     }
 
-    DueTimes(Schedule schedule, JobOptions options) {
+    DueTimes(DeployedSchedule schedule, JobOptions options) {
         this.schedule = schedule;
         this.options = options;
     }
 
+    /** Notes that an instance has just decided about due times. */
+    void served(Instant now) {
+        servedAt = now;
+    }
+
     /** Claims the run that is due at an instant, if there is one. */
     Decision claim(JobRecord record, Runner runner, Instant now) {
-        Decision decision = claimed(record, runner, now);
-        return new Decision(withNext(decision.record()), decision.run(), decision.requested());
-    }
-
-    private JobRecord withNext(JobRecord record) {
-        return record.withNextDueAt(record.overdue().stream().findFirst().or(() -> after(record.decidedUntil())));
-    }
-
-    private Decision claimed(JobRecord record, Runner runner, Instant now) {
         Optional<Run> open = record.running();
         if (open.isPresent() && open.get().token() == runner.token()) {
             // Claimed before, and the reply was lost.
             return new Decision(record, open, false);
         }
-        JobRecord current = open.isPresent() ? lost(record, open.get()) : record;
-        if (current.requestedAt().isPresent()) {
-            Instant dueAt = unique(current.requestedAt().get(), current);
-            return claimed(current.withRequest(Optional.empty()), dueAt, runner, now, true);
+        Sweep sweep = new Sweep(schedule, open.isPresent() ? lost(record, open.get()) : record, runner, now);
+        sweep.skipUnserved();
+        if (record.pause().isEmpty() && record.requestedAt().isEmpty()) {
+            decidePassed(sweep, now);
         }
-        if (current.pause().isPresent()) {
-            return Decision.of(current);
+        Decision decision = next(sweep.finishInTurn(), runner, now);
+        return new Decision(withNext(decision.record()), decision.run(), decision.requested());
+    }
+
+    private Decision next(JobRecord record, Runner runner, Instant now) {
+        if (record.requestedAt().isPresent()) {
+            Instant dueAt = unique(record.requestedAt().get(), record);
+            return claimed(record.withRequest(Optional.empty()), dueAt, runner, now, true);
         }
-        current = passed(current, runner, now);
-        if (current.overdue().isEmpty()) {
-            return Decision.of(current);
+        List<Instant> overdue = record.overdue();
+        if (record.pause().isPresent() || overdue.isEmpty()) {
+            return Decision.of(record);
         }
-        List<Instant> overdue = current.overdue();
-        return claimed(current.withOverdue(overdue.subList(1, overdue.size())), overdue.get(0), runner, now, false);
+        return claimed(record.withOverdue(overdue.subList(1, overdue.size())), overdue.get(0), runner, now, false);
+    }
+
+    private JobRecord withNext(JobRecord record) {
+        // The cursor of a new schedule begins after the last due time of the former one.
+        Instant decidedUntil = record.cursors().stream()
+                .findFirst()
+                .map(Cursor::decidedUntil)
+                .filter(record.decidedUntil()::isBefore)
+                .orElse(record.decidedUntil());
+        return record.withNextDueAt(record.overdue().stream().findFirst().or(() -> schedule.after(decidedUntil)));
+    }
+
+    /** Returns whether the latest turn was that of an instance with another schedule. */
+    boolean hasOtherSchedule(JobRecord record, Instant now) {
+        Optional<Cursor> own = schedule.cursorIn(record);
+        own.ifPresent(cursor -> schedule.saw(cursor, now));
+        return !record.cursors().isEmpty()
+                && !own.equals(record.cursors().stream().findFirst());
+    }
+
+    /** Adds the due times of an instance that waits for its turn, so that the instance with the turn runs them. */
+    JobRecord offer(JobRecord record, Runner runner, Instant now) {
+        if (!hasOtherSchedule(record, now)
+                || record.running().isPresent()
+                || record.pause().isPresent()
+                || !record.overdue().isEmpty()) {
+            return record;
+        }
+        Sweep sweep = new Sweep(schedule, record, runner, now);
+        sweep.skipUnserved();
+        decidePassed(sweep, now);
+        JobRecord next = sweep.finishWaiting();
+        return next.overdue().isEmpty() ? next : withNext(next);
     }
 
     private static Decision claimed(JobRecord record, Instant dueAt, Runner runner, Instant now, boolean requested) {
@@ -97,20 +137,10 @@ final class DueTimes {
     /** Returns the time of a request, or the next instant that identifies no other run. */
     private Instant unique(Instant requestedAt, JobRecord record) {
         Instant dueAt = requestedAt;
-        while (after(dueAt.minusNanos(1)).equals(Optional.of(dueAt)) || record.hasRun(dueAt)) {
+        while (schedule.has(dueAt) || record.hasRun(dueAt)) {
             dueAt = dueAt.plusNanos(1);
         }
         return dueAt;
-    }
-
-    /** Takes a claim back whose body has not begun: the next instance runs it. */
-    JobRecord unclaimed(JobRecord record, Run run, boolean requested) {
-        if (record.running().filter(open -> open.token() == run.token()).isEmpty()) {
-            // An operator deleted the entry with the claim, and with what it said about earlier runs.
-            return record;
-        }
-        JobRecord next = record.withoutRunning();
-        return withNext(requested ? next.withRequest(Optional.of(run.dueAt())) : next.withOverdueFirst(run.dueAt()));
     }
 
     /** Records the end of a run, and skips the due times that passed meanwhile. */
@@ -123,11 +153,13 @@ final class DueTimes {
         if (ended.outcome() == Outcome.STOPPED && options.repeatLostRuns()) {
             next = next.withOverdueFirst(ended.dueAt());
         }
+        Sweep sweep = new Sweep(schedule, next, runner, now);
+        sweep.skipUnserved();
         if (next.pause().isEmpty()) {
             // A run that was asked for at 01:59 must not cost the one of 02:00.
-            next = decided(next, requested ? 1 : 0, "the run of " + ended.dueAt() + " was in progress", runner, now);
+            sweep.decide(now, requested ? 1 : 0, "the run of " + ended.dueAt() + " was in progress");
         }
-        return withNext(next);
+        return withNext(sweep.finishInTurn());
     }
 
     private JobRecord lost(JobRecord record, Run run) {
@@ -151,85 +183,39 @@ final class DueTimes {
                         && (run.outcome() == Outcome.LOST || run.outcome() == Outcome.STOPPED));
     }
 
+    /** Decides about the due times that passed since the last decision, as the options say. */
+    private void decidePassed(Sweep sweep, Instant now) {
+        if (options.missedRuns() == MissedRuns.ALL || isOnTime(sweep, now)) {
+            sweep.decide(now, MAX_OVERDUE, MISSED);
+            return;
+        }
+        Optional<Instant> latest = sweep.latestPassed();
+        boolean isStrict = options.missedRuns() == MissedRuns.SKIP;
+        sweep.skipOverdue(due -> (isStrict && isMissed(due, now)) || (latest.isPresent() && schedule.has(due)), MISSED);
+        sweep.decide(now, isStrict && latest.filter(due -> isMissed(due, now)).isPresent() ? 0 : 1, MISSED);
+    }
+
     /**
-     * Decides about the due times that passed since the last decision. If the oldest one is within the tolerance, all of them run: the clock
-     * of the instance before may have been behind. Otherwise they were missed, and the options decide.
+     * Returns whether due times have passed although the job was not away. If the job advanced a moment ago, the clock
+     * of the instance before is behind.
      */
-    private JobRecord passed(JobRecord record, Runner runner, Instant now) {
-        Optional<Instant> oldest = after(record.decidedUntil());
-        if (oldest.isEmpty() || oldest.get().isAfter(now)) {
-            return record;
+    private boolean isOnTime(Sweep sweep, Instant now) {
+        Optional<Instant> oldest = sweep.oldestPassed();
+        if (oldest.isEmpty() || isMissed(oldest.get(), now)) {
+            return false;
         }
-        int kept = MAX_OVERDUE;
-        if (isMissed(oldest.get(), now)) {
-            kept = switch (options.missedRuns()) {
-                case ALL -> MAX_OVERDUE;
-                case LATEST -> 1;
-                case SKIP -> isMissed(latest(record.decidedUntil(), now, 1).get(0), now) ? 0 : 1;
-            };
+        Instant recently = now.minus(SHORT_DELAY);
+        Instant served = servedAt;
+        if (oldest.get().isAfter(recently)) {
+            return true;
         }
-        return decided(record, kept, "no instance could run it in time", runner, now);
+        return served != null
+                && sweep.hadLatestTurn()
+                && !served.isAfter(now)
+                && schedule.after(served).filter(due -> !due.isAfter(recently)).isEmpty();
     }
 
     private boolean isMissed(Instant dueAt, Instant now) {
         return Duration.between(dueAt, now).compareTo(options.tolerance()) > 0;
-    }
-
-    /** Keeps the latest of the due times that passed since the last decision, and skips the others. */
-    private JobRecord decided(JobRecord record, int kept, String reason, Runner runner, Instant now) {
-        List<Instant> passed = latest(record.decidedUntil(), now, MAX_OVERDUE + 1);
-        if (passed.isEmpty()) {
-            return record;
-        }
-        int room = Math.max(0, Math.min(kept, MAX_OVERDUE - record.overdue().size()));
-        int skipped = Math.max(0, passed.size() - room);
-        JobRecord next = record.withDecidedUntil(passed.get(passed.size() - 1));
-        if (skipped > 0) {
-            Instant first = after(record.decidedUntil()).orElseThrow();
-            next = next.withRun(new Run(
-                    first,
-                    passed.get(skipped - 1),
-                    Outcome.SKIPPED,
-                    runner.instance(),
-                    runner.token(),
-                    now,
-                    Duration.ZERO,
-                    reason));
-        }
-        List<Instant> overdue = new ArrayList<>(next.overdue());
-        overdue.addAll(passed.subList(skipped, passed.size()));
-        return next.withOverdue(overdue);
-    }
-
-    /** Returns the latest due times after one instant and up to another, oldest first; not many more than are asked for. */
-    private List<Instant> latest(Instant after, Instant until, int count) {
-        Duration window = Duration.ofMinutes(1);
-        while (true) {
-            boolean isWhole = Duration.between(after, until).compareTo(window) <= 0;
-            List<Instant> found = between(isWhole ? after : until.minus(window), until);
-            if (isWhole || found.size() >= count) {
-                return found.subList(Math.max(0, found.size() - count), found.size());
-            }
-            window = window.multipliedBy(4);
-        }
-    }
-
-    private List<Instant> between(Instant after, Instant until) {
-        List<Instant> found = new ArrayList<>();
-        for (Optional<Instant> due = after(after);
-                due.isPresent() && !due.get().isAfter(until);
-                due = after(due.get())) {
-            found.add(due.get());
-        }
-        return found;
-    }
-
-    private Optional<Instant> after(Instant instant) {
-        Optional<Instant> next = schedule.next(instant);
-        next.filter(due -> !due.isAfter(instant)).ifPresent(due -> {
-            throw new IllegalStateException(printable("the schedule " + schedule + " returns " + due
-                    + " as the due time after " + instant + "; a due time must be later than that"));
-        });
-        return next;
     }
 }

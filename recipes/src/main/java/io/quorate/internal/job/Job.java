@@ -4,7 +4,9 @@ import io.quorate.internal.Client;
 import io.quorate.internal.SerialExecutor;
 import io.quorate.internal.leader.BodyRun;
 import io.quorate.job.JobOptions;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
@@ -13,7 +15,9 @@ import java.util.concurrent.Executor;
  * @param name the name of the job
  * @param client the client of the instance
  * @param options how the job behaves
+ * @param schedule the due times of this instance
  * @param dueTimes decides what becomes of each due time
+ * @param corrections the facts about own runs that the entry may lack
  * @param entry what all instances agree on
  * @param flow runs one task at a time, on the callback executor: the schedule and the clock are the user's
  * @param bodies makes a run of the user's body
@@ -22,10 +26,14 @@ record Job(
         String name,
         Client client,
         JobOptions options,
+        DeployedSchedule schedule,
         DueTimes dueTimes,
+        Corrections corrections,
         JobEntry entry,
         SerialExecutor flow,
         Bodies bodies) {
+
+    private static final Duration LONGEST_WAIT = Duration.ofSeconds(1);
 
     /** Makes a run of the user's body that has not started. */
     interface Bodies {
@@ -45,6 +53,13 @@ record Job(
 
     String instance() {
         return client.ownerName().utf8();
+    }
+
+    /** Returns how long to wait before the next look at the clock, which may be set meanwhile. */
+    static Duration waitFor(Optional<Instant> dueAt, Instant now) {
+        return dueAt.map(due -> due.isAfter(now) ? Duration.between(now, due) : Duration.ZERO)
+                .filter(time -> time.compareTo(LONGEST_WAIT) < 0)
+                .orElse(LONGEST_WAIT);
     }
 
     Instant now() {

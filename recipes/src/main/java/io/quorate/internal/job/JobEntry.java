@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -43,6 +44,7 @@ final class JobEntry {
     private final Executor flow;
     private volatile @Nullable LiveWatcher<SeenEntry> watcher;
     private volatile boolean known;
+    private volatile boolean closed;
 
     /**
      * Creates it; {@link #follow} begins.
@@ -70,8 +72,13 @@ final class JobEntry {
         }
     }
 
+    boolean isClosed() {
+        return closed;
+    }
+
     /** Stops following the entry. Called by the flow. */
     void close() {
+        closed = true;
         LiveWatcher<SeenEntry> started = watcher;
         if (started != null) {
             started.close();
@@ -87,9 +94,9 @@ final class JobEntry {
         return known;
     }
 
-    private SeenEntry seen() {
+    SeenEntry seen() {
         LiveWatcher<SeenEntry> started = watcher;
-        return started != null && known ? started.current() : new SeenEntry(Optional.empty(), Optional.empty());
+        return started != null && known ? started.current() : SeenEntry.NOTHING;
     }
 
     /** Reads what users see of the job. */
@@ -113,6 +120,16 @@ final class JobEntry {
         return client.sessions()
                 .call(session -> CompletableFuture.completedFuture(last)
                         .thenComposeAsync(entry -> attempt(session, entry, Optional.of(guard), flow, decide), flow));
+    }
+
+    /** Changes a record that has begun, outside of a turn. The flow decides. */
+    CompletableFuture<Decision> amend(UnaryOperator<JobRecord> change) {
+        return client.sessions()
+                .call(session -> readAndAttempt(
+                        session,
+                        Optional.empty(),
+                        flow,
+                        record -> Decision.of(record.hasBegun() ? change.apply(record) : record)));
     }
 
     /** Changes the record on behalf of a user, whose thread may wait for that: nothing depends on the callback executor. */
@@ -140,7 +157,7 @@ final class JobEntry {
             current = current.withDecidedUntil(beginning());
         }
         Decision decision = decide.apply(current);
-        if (record.equals(Optional.of(decision.record()))) {
+        if (record.orElseGet(JobRecord::notBegun).equals(decision.record())) {
             return CompletableFuture.completedFuture(decision);
         }
         Commit.Builder commit = Commit.builder();

@@ -20,12 +20,14 @@ import java.util.stream.Collectors;
 /**
  * The state on which all instances of a job agree: the value of its entry.
  *
- * @param decidedUntil every due time up to this instant has run, is in {@code overdue}, or was skipped
+ * @param decidedUntil no due time up to this instant runs, unless it is in {@code overdue}
  * @param nextDueAt the due time of the next run, for people who look
  * @param overdue the due times that passed and still have to run, oldest first
  * @param requestedAt when a run was asked for, if it has not begun
  * @param pause why no run may begin, if that is so
  * @param runs the latest runs, newest first; only the first one can be in progress
+ * @param cursors the progress of each schedule; first that of the instance which had the latest turn
+ * @param resumedAt the end of the latest pause
  */
 record JobRecord(
         Instant decidedUntil,
@@ -33,7 +35,12 @@ record JobRecord(
         List<Instant> overdue,
         Optional<Instant> requestedAt,
         Optional<Pause> pause,
-        List<Run> runs) {
+        List<Run> runs,
+        List<Cursor> cursors,
+        Optional<Instant> resumedAt) {
+
+    /** How many schedules are kept. */
+    static final int MAX_CURSORS = 8;
 
     /** How many runs are kept. */
     static final int MAX_RUNS = 20;
@@ -47,6 +54,7 @@ record JobRecord(
     JobRecord {
         overdue = List.copyOf(overdue);
         runs = List.copyOf(runs);
+        cursors = List.copyOf(cursors);
     }
 
     /**
@@ -63,7 +71,15 @@ record JobRecord(
 
     /** Returns the record of a job that begins with the first due time after an instant. */
     static JobRecord beginningAt(Instant instant) {
-        return new JobRecord(instant, Optional.empty(), List.of(), Optional.empty(), Optional.empty(), List.of());
+        return new JobRecord(
+                instant,
+                Optional.empty(),
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                List.of(),
+                List.of(),
+                Optional.empty());
     }
 
     /** Returns the run in progress. */
@@ -76,16 +92,22 @@ record JobRecord(
         return runs.stream().anyMatch(run -> run.dueAt().equals(dueAt));
     }
 
+    /** Returns whether a due time waits for its run, or one of the latest runs shows what became of it. */
+    boolean accountsFor(Instant dueAt) {
+        return overdue.contains(dueAt)
+                || runs.stream().anyMatch(run -> !dueAt.isBefore(run.dueAt()) && !dueAt.isAfter(run.lastDueAt()));
+    }
+
     JobRecord withDecidedUntil(Instant instant) {
-        return new JobRecord(instant, nextDueAt, overdue, requestedAt, pause, runs);
+        return new JobRecord(instant, nextDueAt, overdue, requestedAt, pause, runs, cursors, resumedAt);
     }
 
     JobRecord withNextDueAt(Optional<Instant> instant) {
-        return new JobRecord(decidedUntil, instant, overdue, requestedAt, pause, runs);
+        return new JobRecord(decidedUntil, instant, overdue, requestedAt, pause, runs, cursors, resumedAt);
     }
 
     JobRecord withOverdue(List<Instant> dueTimes) {
-        return new JobRecord(decidedUntil, nextDueAt, dueTimes, requestedAt, pause, runs);
+        return new JobRecord(decidedUntil, nextDueAt, dueTimes, requestedAt, pause, runs, cursors, resumedAt);
     }
 
     /** Lets a due time run before the others that are overdue. */
@@ -96,25 +118,36 @@ record JobRecord(
     }
 
     JobRecord withRequest(Optional<Instant> instant) {
-        return new JobRecord(decidedUntil, nextDueAt, overdue, instant, pause, runs);
+        return new JobRecord(decidedUntil, nextDueAt, overdue, instant, pause, runs, cursors, resumedAt);
     }
 
     JobRecord withPause(Optional<Pause> reason) {
-        return new JobRecord(decidedUntil, nextDueAt, overdue, requestedAt, reason, runs);
+        return new JobRecord(decidedUntil, nextDueAt, overdue, requestedAt, reason, runs, cursors, resumedAt);
+    }
+
+    JobRecord withRuns(List<Run> all) {
+        return new JobRecord(decidedUntil, nextDueAt, overdue, requestedAt, pause, all, cursors, resumedAt);
+    }
+
+    JobRecord withCursors(List<Cursor> all) {
+        return new JobRecord(decidedUntil, nextDueAt, overdue, requestedAt, pause, runs, all, resumedAt);
+    }
+
+    /** Lets no due time run up to the end of a pause. */
+    JobRecord resumed(Instant instant) {
+        return new JobRecord(instant, nextDueAt, overdue, requestedAt, pause, runs, cursors, Optional.of(instant));
     }
 
     /** Adds the newest run. */
     JobRecord withRun(Run run) {
         List<Run> all = new ArrayList<>(List.of(run));
         all.addAll(runs.subList(0, Math.min(runs.size(), MAX_RUNS - 1)));
-        return new JobRecord(decidedUntil, nextDueAt, overdue, requestedAt, pause, all);
+        return withRuns(all);
     }
 
     /** Takes the run in progress out. */
     JobRecord withoutRunning() {
-        return running().isEmpty()
-                ? this
-                : new JobRecord(decidedUntil, nextDueAt, overdue, requestedAt, pause, runs.subList(1, runs.size()));
+        return running().isEmpty() ? this : withRuns(runs.subList(1, runs.size()));
     }
 
     /** Returns what users see of it. */
@@ -133,6 +166,10 @@ record JobRecord(
         requestedAt.ifPresent(instant -> fields.put("requestedAt", instant.toString()));
         pause.ifPresent(
                 each -> fields.put("pause", String.join(TAB, each.since().toString(), each.by(), each.reason())));
+        resumedAt.ifPresent(instant -> fields.put("resumedAt", instant.toString()));
+        if (!cursors.isEmpty()) {
+            fields.put("schedules", cursors.stream().map(Cursor::format).collect(Collectors.joining(TAB)));
+        }
         for (int i = 0; i < runs.size(); i++) {
             Run run = runs.get(i);
             fields.put(
@@ -199,7 +236,12 @@ record JobRecord(
                         .toList(),
                 fields.find("requestedAt").map(Instant::parse),
                 fields.find("pause").map(text -> text.split(TAB, -1)).map(JobRecord::pause),
-                runs);
+                runs,
+                fields.find("schedules").stream()
+                        .flatMap(text -> List.of(text.split(TAB)).stream())
+                        .map(Cursor::parse)
+                        .toList(),
+                fields.find("resumedAt").map(Instant::parse));
     }
 
     private static Pause pause(String[] parts) {

@@ -12,9 +12,11 @@ import io.quorate.internal.leader.BodyRun;
 import io.quorate.internal.leader.Term;
 import io.quorate.job.JobSnapshot.Outcome;
 import io.quorate.job.JobSnapshot.Run;
+import io.quorate.lease.Lease;
 import io.quorate.spi.internal.EscapingLogger;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -29,9 +31,6 @@ import org.slf4j.Logger;
 final class JobTurn implements BodyRun {
 
     private static final Logger log = EscapingLogger.of(JobTurn.class);
-
-    /** How long a turn waits at most before it looks at the clock again, which may have been set meanwhile. */
-    private static final Duration LONGEST_WAIT = Duration.ofSeconds(1);
 
     /** After this time without a run, another instance has its turn: the clock of this one may be wrong. */
     private static final Duration LONGEST_TURN = Duration.ofMinutes(10);
@@ -50,6 +49,7 @@ final class JobTurn implements BodyRun {
     private final Job job;
     private final Term term;
     private final Executor callbacks;
+    private final Standby standby;
     private final Runner runner;
     private final LaneTimer timer;
 
@@ -65,11 +65,19 @@ final class JobTurn implements BodyRun {
     /** Whether something has changed while this turn was busy. */
     private boolean hasToLookAgain;
 
+    /** The last claim of this turn, while the backend may have it and its body has not begun. */
+    private @Nullable Decision claim;
+
+    /** The run of this turn, if it has succeeded and the backend has not confirmed that. */
+    private @Nullable Run succeeded;
+
+    private boolean isOver;
     private boolean hasWarned;
     private volatile @Nullable BodyRun body;
 
-    JobTurn(Job job, Term term, Executor callbacks) {
+    JobTurn(Job job, Term term, Executor callbacks, Standby standby) {
         this.job = job;
+        this.standby = standby;
         this.term = term;
         this.callbacks = callbacks;
         this.runner = new Runner(job.instance(), term.token());
@@ -93,6 +101,16 @@ final class JobTurn implements BodyRun {
             running.stop();
         }
         step(this::look);
+    }
+
+    @Override
+    public boolean finishesOnClose() {
+        return body != null;
+    }
+
+    /** Returns whether this turn decides about due times. */
+    boolean isActive() {
+        return !isOver && term.isHeld();
     }
 
     @Override
@@ -129,12 +147,36 @@ final class JobTurn implements BodyRun {
             isClaiming = true;
             hasToLookAgain = false;
             job.entry()
-                    .change(term.guard(), record -> job.dueTimes().claim(record, runner, job.now()))
+                    .change(term.guard(), this::claim)
                     .whenComplete((decision, failure) -> step(() -> looked(decision, failure)));
         }
     }
 
+    private Decision claim(JobRecord record) {
+        Instant now = job.now();
+        if (isOver || term.shouldStop() || isDisconnected()) {
+            // A claim would reach the backend when this instance may no longer be able to begin the run.
+            return Decision.of(record);
+        }
+        standby.noteAdvances(now);
+        Decision decision = job.dueTimes().claim(job.corrections().applyTo(record), runner, now);
+        Decision earlier = claim;
+        if (earlier != null && earlier.run().equals(decision.run())) {
+            // The reply to the earlier attempt was lost.
+            decision = new Decision(decision.record(), decision.run(), earlier.requested());
+        }
+        claim = decision.run().isPresent() ? decision : earlier;
+        return decision;
+    }
+
+    private boolean isDisconnected() {
+        return term.state() == Lease.State.DOUBT;
+    }
+
     private void looked(@Nullable Decision decision, @Nullable Throwable failure) {
+        if (isOver) {
+            return;
+        }
         isClaiming = false;
         timer.close();
         if (decision == null) {
@@ -161,12 +203,9 @@ final class JobTurn implements BodyRun {
         }
         Instant now = job.now();
         warnOfClocks(record, now);
-        Duration wait = record.nextDueAt()
-                .filter(due -> record.pause().isEmpty())
-                .map(due -> Duration.between(now, due))
-                .filter(time -> time.compareTo(LONGEST_WAIT) < 0)
-                .orElse(LONGEST_WAIT);
-        timer.set(wait.isNegative() ? Duration.ZERO : wait, this::look);
+        Optional<Instant> dueAt =
+                record.nextDueAt().filter(due -> record.pause().isEmpty());
+        timer.set(isDisconnected() ? RETRY_DELAY : Job.waitFor(dueAt, now), this::look);
     }
 
     private void warnOfClocks(JobRecord record, Instant now) {
@@ -197,6 +236,7 @@ final class JobTurn implements BodyRun {
                 .events()
                 .tell(new QuorateListener.JobStarted(Events.familyOf(job.name()), run.dueAt(), run.token(), late));
         long startedNanos = nanos();
+        claim = null;
         body = created;
         created.start(thrown -> step(() -> {
             Duration took = Duration.ofNanos(nanos() - startedNanos);
@@ -218,13 +258,15 @@ final class JobTurn implements BodyRun {
         if (thrown != null) {
             log.error("Scheduled job '{}' failed in its run of {}", job.name(), run.dueAt(), thrown);
         }
-        DueTimes dueTimes = job.dueTimes();
         boolean requested = decision.requested();
+        if (!progress.begun) {
+            claim = decision;
+            record(record -> job.corrections().takenBack(record, run.token(), requested));
+            return;
+        }
+        succeeded = run.outcome() == Outcome.SUCCEEDED && !term.shouldStop() ? run : null;
         Instant now = nowOr(run.startedAt());
-        record(
-                progress.begun
-                        ? record -> dueTimes.ended(record, run, requested, runner, now)
-                        : record -> dueTimes.unclaimed(record, run, requested));
+        record(record -> job.dueTimes().ended(record, run, requested, runner, now));
     }
 
     /** Returns the time, or another one if the user's clock fails. A run that has ended must be recorded. */
@@ -242,6 +284,8 @@ final class JobTurn implements BodyRun {
                 .change(term.guard(), record -> Decision.of(change.apply(record)))
                 .whenComplete((done, failure) -> step(() -> {
                     if (failure == null) {
+                        claim = null;
+                        succeeded = null;
                         finish(null);
                     } else {
                         failed(failure, () -> record(change));
@@ -267,9 +311,18 @@ final class JobTurn implements BodyRun {
     }
 
     private void finish(@Nullable Throwable failure) {
+        isOver = true;
         isBusy = true;
         timer.close();
+        if (claim != null) {
+            job.corrections().neverBegan(runner.token(), claim.requested());
+        } else if (succeeded != null) {
+            job.corrections().succeeded(succeeded);
+        }
+        claim = null;
+        succeeded = null;
         end.ended(failure);
+        standby.look();
     }
 
     private long nanos() {

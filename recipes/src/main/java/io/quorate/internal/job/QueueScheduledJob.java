@@ -4,6 +4,7 @@ import static io.quorate.spi.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.Key;
+import io.quorate.Subscription;
 import io.quorate.internal.Client;
 import io.quorate.internal.SerialExecutor;
 import io.quorate.internal.leader.AsyncRun;
@@ -19,22 +20,30 @@ import io.quorate.job.ScheduledJob;
 import io.quorate.leader.Candidate;
 import io.quorate.leader.LeaderElectionOptions;
 import io.quorate.lease.Lease.SuspensionPolicy;
+import io.quorate.spi.internal.EscapingLogger;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /** A job whose runs are claimed in one entry, by the instance whose ticket is the first of a queue. */
 public final class QueueScheduledJob implements ScheduledJob {
 
+    private static final Logger log = EscapingLogger.of(QueueScheduledJob.class);
+
     private final Job job;
     private final QueueLeaderElection election;
+    private final Standby standby;
     private final String what;
 
     /** The turn of this instance, or its last one. Touched by the flow. */
     private @Nullable JobTurn turn;
+
+    /** Ends the standby with the client. Touched by the flow. */
+    private Subscription registration = () -> {};
 
     private QueueScheduledJob(
             Client client,
@@ -45,10 +54,12 @@ public final class QueueScheduledJob implements ScheduledJob {
             Job.Bodies bodies,
             JobOptions options) {
         this.what = "scheduled job '" + name + "'";
-        DueTimes dueTimes = new DueTimes(requireNonNull(schedule, "schedule"), options);
+        DeployedSchedule deployed = new DeployedSchedule(requireNonNull(schedule, "schedule"));
+        DueTimes dueTimes = new DueTimes(deployed, options);
         SerialExecutor flow = new SerialExecutor(what, client.callbackExecutor());
         JobEntry state = new JobEntry(name, entry, client, options, flow);
-        this.job = new Job(name, client, options, dueTimes, state, flow, bodies);
+        this.job = new Job(name, client, options, deployed, dueTimes, new Corrections(options), state, flow, bodies);
+        this.standby = new Standby(job, () -> turn != null && turn.isActive());
         this.election = new QueueLeaderElection(
                 client.unobserved(),
                 what,
@@ -94,12 +105,13 @@ public final class QueueScheduledJob implements ScheduledJob {
     }
 
     private BodyRun nextTurn(Term term, Executor callbacks) {
-        JobTurn next = new JobTurn(job, term, callbacks);
+        JobTurn next = new JobTurn(job, term, callbacks, standby);
         job.flow().execute(() -> turn = next);
         return next;
     }
 
     private void changed() {
+        standby.look();
         JobTurn current = turn;
         if (current != null) {
             current.look();
@@ -113,8 +125,30 @@ public final class QueueScheduledJob implements ScheduledJob {
 
     @Override
     public void start() {
+        noteStart();
         election.start();
-        job.flow().execute(() -> job.entry().follow(this::changed));
+        job.flow().execute(this::follow);
+    }
+
+    private void follow() {
+        if (job.entry().isClosed()) {
+            return;
+        }
+        registration.close();
+        registration = job.client().openRecipes().add(() -> {
+            stopFollowing();
+            return CompletableFuture.completedFuture(null);
+        });
+        job.entry().follow(this::changed);
+    }
+
+    private void noteStart() {
+        try {
+            Instant unused = job.schedule().started(job.now());
+        } catch (RuntimeException e) {
+            // The first reading that succeeds counts as the start.
+            log.error("The clock of {} failed", what, e);
+        }
     }
 
     @Override
@@ -180,7 +214,7 @@ public final class QueueScheduledJob implements ScheduledJob {
             return next;
         }
         Instant now = job.now();
-        return now.isAfter(record.decidedUntil()) ? next.withDecidedUntil(now) : next;
+        return now.isAfter(record.decidedUntil()) ? next.resumed(now) : next;
     }
 
     private void change(Function<JobRecord, JobRecord> change, String subject) throws InterruptedException {
@@ -193,14 +227,22 @@ public final class QueueScheduledJob implements ScheduledJob {
 
     @Override
     public CompletableFuture<Void> closeAsync() {
-        job.flow().execute(() -> job.entry().close());
+        stopFollowing();
         return election.closeAsync();
     }
 
     @Override
     public void close() {
-        job.flow().execute(() -> job.entry().close());
+        stopFollowing();
         election.close();
+    }
+
+    private void stopFollowing() {
+        job.flow().execute(() -> {
+            job.entry().close();
+            standby.close();
+            registration.close();
+        });
     }
 
     @Override

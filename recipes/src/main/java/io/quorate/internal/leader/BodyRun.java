@@ -37,6 +37,11 @@ public interface BodyRun {
         return false;
     }
 
+    /** Returns whether the body ends by itself, and may use the close grace for that before it is told to stop. */
+    default boolean finishesOnClose() {
+        return false;
+    }
+
     /** Returns whether the calling thread is the one that the body runs on. */
     boolean isOnBody();
 }

@@ -29,6 +29,9 @@ public final class QueueLeaderElection extends QueueCandidate implements LeaderE
 
     private static final Logger log = EscapingLogger.of(QueueLeaderElection.class);
 
+    /** How long a body that has used up its close grace gets to react to the stop signal. */
+    private static final Duration LAST_GRACE = Duration.ofSeconds(1);
+
     private final LeaderElectionOptions options;
     private final Duration stopGrace;
     private final BodyRun.Factory bodies;
@@ -310,8 +313,20 @@ public final class QueueLeaderElection extends QueueCandidate implements LeaderE
             finishLeaving(true);
             return;
         }
-        stop(run);
-        run.closeGrace = client.after(options.closeGrace(), () -> flow.execute(() -> giveUpOn(run)));
+        Duration grace = options.closeGrace();
+        if (run.body.finishesOnClose() && !grace.isZero()) {
+            Duration rest = grace.compareTo(LAST_GRACE) < 0 ? grace : LAST_GRACE;
+            run.closeGrace = client.after(grace, () -> flow.execute(() -> stopWithin(run, rest)));
+        } else {
+            stopWithin(run, grace);
+        }
+    }
+
+    private void stopWithin(Run run, Duration grace) {
+        if (current == run) {
+            stop(run);
+            run.closeGrace = client.after(grace, () -> flow.execute(() -> giveUpOn(run)));
+        }
     }
 
     private void giveUpOn(Run run) {

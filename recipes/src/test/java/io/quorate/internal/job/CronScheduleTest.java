@@ -57,6 +57,7 @@ final class CronScheduleTest {
                     0 0 0 ? * */2        | 2026-01-02T00:00 | 2026-01-04T00:00
                     0 0 * * */2          | 2026-01-02T00:00 | 2026-01-03T00:00
                     0 0 13 * FRI         | 2026-01-01T00:00 | 2026-01-02T00:00
+                    @DAILY               | 2026-01-01T00:00 | 2026-01-02T00:00
                     @weekly              | 2026-01-01T00:00 | 2026-01-04T00:00
                     """)
     void expressionIsDueAtTheLocalTimesThatItNames(String expression, LocalDateTime after, LocalDateTime next) {
@@ -64,7 +65,7 @@ final class CronScheduleTest {
                 .contains(next.toInstant(ZoneOffset.UTC));
     }
 
-    /** Quartz 2.3 gives the same answers. */
+    /** Quartz gives the same answers. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
                     0 0 0 31W * ?        | 2026-05-01T00:00 | 2026-05-29T00:00
@@ -72,6 +73,13 @@ final class CronScheduleTest {
                     0 0 9 ? * 1          | 2026-01-01T00:00 | 2026-01-04T09:00
                     0 0 9 ? * 6#3        | 2026-01-01T00:00 | 2026-01-16T09:00
                     0 0 9 ? * MON-FRI *  | 2026-01-02T09:00 | 2026-01-05T09:00
+                    0 0 9 ? * L          | 2026-01-01T00:00 | 2026-01-03T09:00
+                    0 0 9 L-3W * ?       | 2026-02-26T00:00 | 2026-03-27T09:00
+                    0 /5 * * * ?         | 2026-01-01T00:07 | 2026-01-01T00:10
+                    0 0 9 /5 * ?         | 2026-01-02T00:00 | 2026-01-06T09:00
+                    0 0/0 9 * * ?        | 2026-01-01T09:00 | 2026-01-02T09:00
+                    0 0 9,12, * * ?      | 2026-01-01T09:00 | 2026-01-01T12:00
+                    0 0 9 ? MARCH MONDAY | 2026-01-01T00:00 | 2026-03-02T09:00
                     0 0 9 1 1 ? 2030     | 2026-01-02T09:00 | 2030-01-01T09:00
                     """)
     void quartzNumbersTheDaysFromSunday(String expression, LocalDateTime after, LocalDateTime next) {

@@ -29,7 +29,7 @@ final class DueTimesTest {
             .missedRuns(JobOptions.MissedRuns.ALL)
             .repeatLostRuns(true)
             .build();
-    private final DueTimes dueTimes = new DueTimes(EACH_MINUTE, options);
+    private final DueTimes dueTimes = new DueTimes(new DeployedSchedule(EACH_MINUTE), options);
 
     private static Instant minute(int minute) {
         return NOON.plus(Duration.ofMinutes(minute));
@@ -82,7 +82,7 @@ final class DueTimesTest {
 
     @Test
     void scheduleThatDoesNotAdvanceIsRefused() {
-        DueTimes stuck = new DueTimes(Optional::of, options);
+        DueTimes stuck = new DueTimes(new DeployedSchedule(Optional::of), options);
 
         assertThatThrownBy(() -> stuck.claim(JobRecord.beginningAt(NOON), new Runner("a", 1), minute(1)))
                 .isInstanceOf(IllegalStateException.class)
@@ -93,6 +93,7 @@ final class DueTimesTest {
     void recordIsReadBackAsItWasWritten() {
         JobRecord record = dueTimes.claim(JobRecord.beginningAt(NOON), new Runner("a b", 7), minute(3))
                 .record()
+                .resumed(minute(3))
                 .withRequest(Optional.of(minute(4)))
                 .withPause(Optional.of(new Pause("a \\ b = c", "ana", minute(5))));
 
@@ -123,8 +124,12 @@ final class DueTimesTest {
         Decision claim = dueTimes.claim(JobRecord.beginningAt(NOON), new Runner("a", 1), minute(1));
         Run run = claim.run().orElseThrow();
 
-        assertThat(dueTimes.unclaimed(claim.record(), run, false).overdue()).containsExactly(minute(1));
+        assertThat(new Corrections(options)
+                        .takenBack(claim.record(), run.token(), false)
+                        .overdue())
+                .containsExactly(minute(1));
         JobRecord created = JobRecord.beginningAt(minute(1));
-        assertThat(dueTimes.unclaimed(created, run, false)).isEqualTo(created);
+        assertThat(new Corrections(options).takenBack(created, run.token(), false))
+                .isEqualTo(created);
     }
 }

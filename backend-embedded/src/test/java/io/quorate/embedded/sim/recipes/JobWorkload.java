@@ -8,14 +8,18 @@ import io.quorate.Key;
 import io.quorate.embedded.sim.SimulatedEngine;
 import io.quorate.job.JobOptions;
 import io.quorate.job.JobRun;
+import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
+import io.quorate.leader.Candidate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -24,29 +28,42 @@ import org.jspecify.annotations.Nullable;
  * runs, and are paused. In some runs, an operator deletes tickets and the entry of the job instead. Then the clocks are
  * equal, because only the entry corrects them.
  *
+ * <p>Each release may have another schedule and other options. Bodies fail or hang.
+ *
  * <p>N11: at any real time, at most one body works under a proven term. No due time runs twice, unless lost runs are
- * repeated, and then with a larger token. The claimed due times in the entry increase. After the faults, the job runs
- * again.
+ * repeated, and then with a larger token. The claimed due times in the entry increase. No due time runs that lies
+ * before the deployment of its schedule. An instance takes back a claim whose body it never began. After the faults,
+ * the job runs again, and each due time of the running instances has a run or a recorded reason.
  */
 final class JobWorkload implements Workload {
 
     private static final String NAME = "nightly";
     private static final Key ENTRY = Key.of("/jobs/entries").child(NAME);
     private static final Instant BEGINNING = Instant.parse("2026-01-01T00:00:00Z");
-    private static final long INTERVAL_MILLIS = 50;
+    private static final List<Interval> SCHEDULES = List.of(new Interval(50), new Interval(1_300), new Interval(70));
     private static final int LARGEST_SKEW_MILLIS = 400;
 
     private final SimulatedEngine engine;
     private final QueueTruth truth;
     private final boolean hasOperator;
     private final boolean repeatsLostRuns;
+    private final boolean restartsAndPauses;
+    private final boolean changesSchedule;
+    private final int firstVariant;
     private final JobOptions options;
+    private final JobLedger ledger = new JobLedger();
+
+    /** The time of the first start of each schedule. */
+    private final Map<Interval, Instant> deployed = new HashMap<>();
+
     private final List<Instance> instances = new ArrayList<>();
 
     /** The tokens of the started runs by due time. */
     private final Map<Instant, Long> begun = new HashMap<>();
 
     private @Nullable Instant lastDecided;
+    private @Nullable Instant firstDecided;
+    private Instant faultsEnd = Instant.MAX;
     private long lastCreation;
     private long checkedIndex;
     private boolean hasRunSince;
@@ -56,24 +73,50 @@ final class JobWorkload implements Workload {
         this.truth = new QueueTruth(engine, Key.of("/jobs/queues").child(NAME), (ticket, ahead) -> ahead.isEmpty());
         this.hasOperator = engine.random().chance(0.3);
         this.repeatsLostRuns = engine.random().chance(0.4);
-        JobOptions.MissedRuns[] missed = JobOptions.MissedRuns.values();
+        this.restartsAndPauses = engine.random().chance(0.6);
+        this.changesSchedule = engine.random().chance(0.7);
+        this.firstVariant = engine.random().below(6);
         this.options = JobOptions.builder()
-                .missedRuns(missed[engine.random().below(missed.length)])
                 .tolerance(Duration.ofMillis(engine.random().between(100, 10_000)))
                 .repeatLostRuns(repeatsLostRuns)
                 .closeGrace(Duration.ofMillis(300))
                 .build();
     }
 
+    /** A schedule that may be shorter than {@link Schedule#every} allows. */
+    private record Interval(long millis) implements Schedule {
+        @Override
+        public Optional<Instant> next(Instant after) {
+            return Optional.of(Instant.ofEpochMilli((after.toEpochMilli() / millis + 1) * millis));
+        }
+    }
+
+    @Override
+    public boolean knowsDeployments() {
+        return true;
+    }
+
+    private Instant trueTime() {
+        return BEGINNING.plusMillis(engine.now() / 1_000);
+    }
+
     /** The job instance of one client. */
     private final class Instance {
         private final RecipeClient client;
+        private final Interval schedule;
+
+        /** The tokens of the turns of the present job. */
+        private final Set<Long> turns = new HashSet<>();
+
+        private Instant startedAt = Instant.MAX;
         private long skewMillis;
         private @Nullable ScheduledJob job;
         private @Nullable JobRun working;
 
         Instance(RecipeClient client) {
             this.client = client;
+            // The third release rolls the schedule back.
+            this.schedule = SCHEDULES.get((firstVariant / 2 + (changesSchedule ? client.release() % 2 : 0)) % 3);
             setClock();
         }
 
@@ -85,16 +128,21 @@ final class JobWorkload implements Workload {
         }
 
         Instant now() {
-            return BEGINNING.plusMillis(engine.now() / 1_000 + (engine.areFaultsOver() ? 0 : skewMillis));
+            return trueTime().plusMillis(engine.areFaultsOver() ? 0 : skewMillis);
         }
 
         void start() {
-            ScheduledJob started = client.quorate()
-                    .scheduledJobAsync(
-                            NAME,
-                            JobWorkload::next,
-                            this::run,
-                            options.toBuilder().clock(this::now).build());
+            if (client.isClosing()) {
+                return;
+            }
+            JobOptions own = options.toBuilder()
+                    .missedRuns(JobOptions.MissedRuns.values()[(firstVariant + client.release()) % 3])
+                    .clock(this::now)
+                    .build();
+            ScheduledJob started = client.quorate().scheduledJobAsync(NAME, schedule, this::run, own);
+            deployed.putIfAbsent(schedule, trueTime());
+            startedAt = now();
+            turns.clear();
             job = started;
             // A job that was closed has given up a body that did not end in time.
             working = null;
@@ -108,7 +156,9 @@ final class JobWorkload implements Workload {
                 return;
             }
             CompletableFuture<?> done = CompletableFuture.completedFuture(null);
-            switch (client.random().below(6)) {
+            switch (restartsAndPauses
+                    ? client.random().below(6)
+                    : 1 + 3 * client.random().below(4)) {
                 case 0 -> {
                     client.trace(() -> "closes its job and starts another");
                     job = null;
@@ -139,6 +189,10 @@ final class JobWorkload implements Workload {
             working = run;
             checkBegun(this, run);
             CompletableFuture<@Nullable Void> end = new CompletableFuture<>();
+            if (client.userCode() != RecipeClient.UserCode.WORKS) {
+                client.whenNotHanging(() -> end(run, end, false));
+                return end;
+            }
             client.later(
                     client.random().chance(0.1) ? 600 : 20,
                     () -> end(run, end, client.random().chance(0.8)));
@@ -160,11 +214,11 @@ final class JobWorkload implements Workload {
         }
     }
 
-    private static Optional<Instant> next(Instant after) {
-        return Optional.of(Instant.ofEpochMilli((after.toEpochMilli() / INTERVAL_MILLIS + 1) * INTERVAL_MILLIS));
-    }
-
     private void checkBegun(Instance instance, JobRun run) {
+        ledger.begun(run.dueAt(), run.token());
+        checkEntry();
+        checkDeployed(run.dueAt());
+        checkClaimsTakenBack(instance);
         if (truth.isTakenAway(run.token())) {
             // An operator has removed the ticket, and the instance does not know it yet.
             return;
@@ -178,6 +232,30 @@ final class JobWorkload implements Workload {
         }
         if (engine.areFaultsOver()) {
             hasRunSince = true;
+        }
+    }
+
+    private void checkDeployed(Instant dueAt) {
+        boolean isDue = deployed.entrySet().stream()
+                .anyMatch(each -> dueAt.isAfter(each.getValue())
+                        && dueAt.toEpochMilli() % each.getKey().millis() == 0);
+        if (!isDue && !ledger.isRequested(dueAt)) {
+            engine.violated("NoRunBeforeDeployment", dueAt + " runs, but the deployments were " + deployed);
+        }
+    }
+
+    /** A repeated run has made up for the loss. */
+    private void checkClaimsTakenBack(Instance instance) {
+        Entry entry = engine.committed(ENTRY);
+        if (entry == null || repeatsLostRuns || hasOperator) {
+            return;
+        }
+        for (long token : ledger.lostWithoutBody(requireNonNull(entry.value()).utf8())) {
+            if (instance.turns.contains(token)) {
+                engine.violated(
+                        "LostOnlyIfBegun",
+                        instance.client.name() + " never began the run of token " + token + ", which is lost");
+            }
         }
     }
 
@@ -207,6 +285,9 @@ final class JobWorkload implements Workload {
     public void check() {
         List<JobRun> working = new ArrayList<>();
         for (Instance instance : instances) {
+            if (instance.job != null && instance.job.state() instanceof Candidate.State.Leading leading) {
+                instance.turns.add(leading.leadership().token());
+            }
             if (instance.client.isAlive() && instance.working != null) {
                 working.add(instance.working);
             }
@@ -229,13 +310,13 @@ final class JobWorkload implements Workload {
             return;
         }
         for (Entry version : engine.versionsSince(ENTRY, checkedIndex)) {
-            Instant decidedUntil = Instant.parse(requireNonNull(version.value())
-                    .utf8()
-                    .lines()
-                    .filter(line -> line.startsWith("decidedUntil="))
-                    .findFirst()
-                    .orElseThrow()
-                    .substring("decidedUntil=".length()));
+            String value = requireNonNull(version.value()).utf8();
+            ledger.read(value);
+            Instant decidedUntil =
+                    Instant.parse(JobLedger.values(value, "decidedUntil").get(0));
+            if (firstDecided == null && decidedUntil.isAfter(Instant.MIN)) {
+                firstDecided = decidedUntil;
+            }
             if (lastDecided != null && decidedUntil.isBefore(lastDecided) && version.createRevision() == lastCreation) {
                 engine.violated("DueTimesIncrease", version + " goes back from " + lastDecided + " to " + decidedUntil);
             }
@@ -246,12 +327,36 @@ final class JobWorkload implements Workload {
     }
 
     @Override
+    public void faultsEnded() {
+        faultsEnd = trueTime();
+    }
+
+    @Override
     public boolean hasProgressed() {
-        return hasRunSince;
+        return hasRunSince && unexplained().isEmpty();
+    }
+
+    /** Returns a due time before the end of the faults that has neither a run nor a recorded reason. */
+    private Optional<Instant> unexplained() {
+        Instant first = firstDecided;
+        if (hasOperator || first == null) {
+            return Optional.empty();
+        }
+        return instances.stream()
+                .filter(each -> each.client.isAlive() && !each.client.isClosing() && each.job != null)
+                .flatMap(each -> {
+                    // If the schedule has never changed, an instance also answers for the time before its start.
+                    boolean isLater = deployed.size() > 1 && each.startedAt.isAfter(first);
+                    return ledger.firstUnexplained(each.schedule, isLater ? each.startedAt : first, faultsEnd).stream();
+                })
+                .findFirst();
     }
 
     @Override
     public String describe() {
-        return "no run has begun since the faults ended; the entry is " + engine.committed(ENTRY);
+        String missing = hasRunSince
+                ? "the due time " + unexplained().orElse(null) + " has neither a run nor a recorded reason"
+                : "no run has begun since the faults ended";
+        return missing + "; the entry is " + engine.committed(ENTRY);
     }
 }

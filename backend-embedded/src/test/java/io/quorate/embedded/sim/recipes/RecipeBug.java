@@ -215,18 +215,26 @@ enum RecipeBug {
             "commit.update(entry.get(), decision.record().format());",
             "commit.update(key, decision.record().format());"),
     /** Completed due times are not stored. */
-    CLAIMED_DUE_TIME_IS_FORGOTTEN(
-            Source.DUE_TIMES, "record.withDecidedUntil(passed.get(passed.size() - 1));", "record;"),
+    CLAIMED_DUE_TIME_IS_FORGOTTEN(Source.SWEEP, "record = record.withDecidedUntil(position);", ""),
     /** A clock that was set back determines the next due times. */
     CLOCK_DECIDES_WHAT_HAS_RUN(
             Source.JOB,
-            "return now.isAfter(record.decidedUntil()) ? next.withDecidedUntil(now) : next;",
-            "return next.withDecidedUntil(now);"),
+            "return now.isAfter(record.decidedUntil()) ? next.resumed(now) : next;",
+            "return next.resumed(now);"),
     /** A lost run is repeated although the options forbid it. */
     LOST_RUN_IS_ALWAYS_REPEATED(
             Source.DUE_TIMES, "options.repeatLostRuns() && losses <= MAX_REPETITIONS", "losses <= MAX_REPETITIONS"),
     /** The next instance begins while the body still works. */
     TURN_ENDS_BEFORE_THE_BODY(Source.JOB_TURN, "body = created;", "body = created; end.ended(null);"),
+    /** A claim that arrives after the end of its turn counts as a lost run. */
+    RUN_THAT_NEVER_BEGAN_IS_LOST(
+            Source.JOB_TURN, "job.corrections().neverBegan(runner.token(), claim.requested());", ""),
+    /** Only the schedule of the instance with the turn counts. */
+    SCHEDULE_OF_A_WAITING_INSTANCE_IS_IGNORED(
+            Source.DUE_TIMES, "JobRecord next = sweep.finishWaiting();", "JobRecord next = record;"),
+    /** A new schedule continues at the last due time of the former one. */
+    NEW_SCHEDULE_BEGINS_IN_THE_PAST(
+            Source.SWEEP, "this.since = schedule.since(now);", "this.since = record.decidedUntil();"),
 
     // ---- task queues
 
@@ -371,6 +379,7 @@ enum RecipeBug {
         static final String JOB = "recipes/internal/job/QueueScheduledJob.java";
         static final String JOB_ENTRY = "recipes/internal/job/JobEntry.java";
         static final String JOB_TURN = "recipes/internal/job/JobTurn.java";
+        static final String SWEEP = "recipes/internal/job/Sweep.java";
         static final String DUE_TIMES = "recipes/internal/job/DueTimes.java";
         static final String CONFIG = "recipes/internal/config/LiveConfig.java";
         static final String LOOK = "recipes/internal/Look.java";

@@ -1,6 +1,5 @@
 package io.quorate.job.testing;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,19 +9,15 @@ import io.quorate.CommitFailedException;
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.Watcher;
 import io.quorate.job.JobOptions;
 import io.quorate.job.JobOptions.MissedRuns;
-import io.quorate.job.JobSnapshot;
 import io.quorate.job.JobSnapshot.Outcome;
-import io.quorate.job.JobSnapshot.Run;
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
 import io.quorate.leader.Candidate;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.testing.Fault;
-import io.quorate.testing.RecipeContract;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,9 +25,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -42,37 +35,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  *
  * <p>A backend's test module extends this class and supplies a fixture. The wall clocks are the test's, so no test waits for a due time.
  */
-public abstract class ScheduledJobContract extends RecipeContract {
-
-    private static final String NAME = "billing/invoices";
-    private static final Key ENTRY = Key.of("/jobs/entries/billing~/invoices");
-    private static final Instant NOON = Instant.parse("2026-01-01T12:00:00Z");
-    private static final Schedule EACH_MINUTE = Schedule.every(Duration.ofMinutes(1));
-    private static final Schedule EACH_HOUR = Schedule.every(Duration.ofHours(1));
-
-    /** Longer than any test takes. */
-    private static final Duration PATIENTLY = Duration.ofMinutes(5);
-
-    private final ManualClock clock = new ManualClock(NOON);
-    private final RunLog log = new RunLog();
-    private final List<Instance> instances = new ArrayList<>();
-
-    /** Looks at the job, and takes no part in it. */
-    private @Nullable Quorate operator;
-
-    private @Nullable Watcher<JobSnapshot> watcher;
-
-    /** A job on one instance, and its clock. */
-    private record Instance(ScheduledJob job, ManualClock clock) {
-
-        /** Returns whether it has its turn, and nothing to do. */
-        boolean isIdle(JobSnapshot state) {
-            return job.state() instanceof Candidate.State.Leading
-                    && state.revision() > 0
-                    && state.running().isEmpty()
-                    && state.nextDueAt().map(clock.instant()::isBefore).orElse(true);
-        }
-    }
+public abstract class ScheduledJobContract extends JobContract {
 
     // ---- one run for each due time
 
@@ -388,10 +351,9 @@ public abstract class ScheduledJobContract extends RecipeContract {
         advanceToRun(minute(1));
 
         CompletableFuture<Void> closed = closing.closeAsync();
-        eventually(() -> log.last().stopped, "the body is told to stop");
         setClocks(minute(2));
-        assertThat(log.last().heldWhenStopped).isTrue();
         exchange(job);
+        assertThat(log.last().run.isHeld()).isTrue();
         assertThat(log.size()).isOne();
         assertThat(closed).isNotDone();
         log.last().end.complete(null);
@@ -466,7 +428,11 @@ public abstract class ScheduledJobContract extends RecipeContract {
 
     @Test
     void runThatGivesUpAtShutdownIsRepeatedIfThatIsWanted() {
-        ScheduledJob closing = start("a", EACH_MINUTE, log.obedient("a"), options -> options.repeatLostRuns(true));
+        ScheduledJob closing = start(
+                "a",
+                EACH_MINUTE,
+                log.obedient("a"),
+                options -> options.repeatLostRuns(true).closeGrace(BRIEFLY));
         eventuallyIdle();
         start("b", EACH_MINUTE, log.brief("b"), options -> options.repeatLostRuns(true));
         advanceToRun(minute(1));
@@ -486,7 +452,7 @@ public abstract class ScheduledJobContract extends RecipeContract {
         Quorate client = open(
                 "a",
                 options -> options.toBuilder().callbackExecutor(Runnable::run).build());
-        ScheduledJob closing = start(client, EACH_MINUTE, log.obedient("a"), options -> options);
+        ScheduledJob closing = start(client, EACH_MINUTE, log.obedient("a"), options -> options.closeGrace(BRIEFLY));
         advanceToRun(minute(1));
 
         await(closing.closeAsync());
@@ -495,11 +461,14 @@ public abstract class ScheduledJobContract extends RecipeContract {
     }
 
     @Test
-    void blockingBodyIsInterruptedByCloseWhichWaitsForIt() {
+    void closeInterruptsABlockingBodyAfterTheGrace() {
         assumeRealTime();
         ScheduledJob job = open("a")
                 .scheduledJob(
-                        NAME, EACH_MINUTE, log.blocking("a"), options(clock).build());
+                        NAME,
+                        EACH_MINUTE,
+                        log.blocking("a"),
+                        options(clock).closeGrace(BRIEFLY).build());
         start(job, clock);
         advanceToRun(minute(1));
 
@@ -682,88 +651,5 @@ public abstract class ScheduledJobContract extends RecipeContract {
                         .build())
                 .hasMessageContaining("must be 0 to 1000 days");
         assertThat(await(client.getAsync(ENTRY))).isEmpty();
-    }
-
-    // ---- the world
-
-    private static Instant minute(int minute) {
-        return NOON.plus(Duration.ofMinutes(minute));
-    }
-
-    private static JobOptions.Builder options(ManualClock clock) {
-        return JobOptions.builder().clock(clock);
-    }
-
-    private ScheduledJob start(String owner, Schedule schedule, ScheduledJob.AsyncBody body) {
-        return start(owner, schedule, body, options -> options);
-    }
-
-    private ScheduledJob start(
-            String owner, Schedule schedule, ScheduledJob.AsyncBody body, UnaryOperator<JobOptions.Builder> change) {
-        return start(open(owner), schedule, body, change);
-    }
-
-    private ScheduledJob start(
-            Quorate client, Schedule schedule, ScheduledJob.AsyncBody body, UnaryOperator<JobOptions.Builder> change) {
-        JobOptions options = change.apply(options(clock)).build();
-        ScheduledJob job = client.scheduledJobAsync(NAME, schedule, body, options);
-        start(job, (ManualClock) options.clock());
-        return job;
-    }
-
-    private void start(ScheduledJob job, ManualClock own) {
-        instances.add(new Instance(job, own));
-        if (operator == null) {
-            operator = open("operator");
-            watcher = operator.watchJob(NAME);
-            await(watcher.awaitAsync(state -> true));
-        }
-        job.start();
-    }
-
-    private JobSnapshot current() {
-        return requireNonNull(watcher, "started").current();
-    }
-
-    /**
-     * Sets the clock that most instances share, and touches the entry of the job: then they look at their clocks at once, and not up to a
-     * second later.
-     */
-    private void setClocks(Instant now) {
-        clock.set(now);
-        Quorate client = requireNonNull(operator, "started");
-        await(client.getAsync(ENTRY)
-                .thenCompose(entry -> client.commitAsync(Commit.builder()
-                        .update(entry.orElseThrow(), entry.orElseThrow().value())
-                        .build()))
-                .handle((done, failure) -> true));
-    }
-
-    /** Waits until the instance whose turn it is has nothing to do. */
-    private void eventuallyIdle() {
-        eventually(
-                () -> {
-                    JobSnapshot state = current();
-                    return instances.stream().anyMatch(each -> each.isIdle(state));
-                },
-                "nothing is to be done");
-    }
-
-    /** Makes a whole exchange with the backend, in which a run would begin if it could. */
-    private void exchange(ScheduledJob job) {
-        await(job.resumeAsync());
-    }
-
-    /** Waits until nothing is to be done, and then for the run of the next due time. */
-    private void advanceToRun(Instant dueAt) {
-        eventuallyIdle();
-        int before = log.size();
-        setClocks(dueAt);
-        eventually(() -> log.size() > before, "the job runs");
-        assertThat(log.last().run.dueAt()).isEqualTo(dueAt);
-    }
-
-    private List<Run> runs(Outcome outcome) {
-        return current().runs().stream().filter(run -> run.outcome() == outcome).toList();
     }
 }

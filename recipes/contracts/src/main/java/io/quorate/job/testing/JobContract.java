@@ -1,0 +1,141 @@
+package io.quorate.job.testing;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.Commit;
+import io.quorate.Key;
+import io.quorate.Quorate;
+import io.quorate.Watcher;
+import io.quorate.job.JobOptions;
+import io.quorate.job.JobSnapshot;
+import io.quorate.job.JobSnapshot.Outcome;
+import io.quorate.job.JobSnapshot.Run;
+import io.quorate.job.Schedule;
+import io.quorate.job.ScheduledJob;
+import io.quorate.leader.Candidate;
+import io.quorate.testing.RecipeContract;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** The instances, clocks and waits that the tests of scheduled jobs share. */
+public abstract class JobContract extends RecipeContract {
+
+    static final String NAME = "billing/invoices";
+    static final Key ENTRY = Key.of("/jobs/entries/billing~/invoices");
+    static final Instant NOON = Instant.parse("2026-01-01T12:00:00Z");
+    static final Schedule EACH_MINUTE = Schedule.every(Duration.ofMinutes(1));
+    static final Schedule EACH_HOUR = Schedule.every(Duration.ofHours(1));
+
+    /** A close grace that leaves a body the full second to react to its stop signal. */
+    static final Duration BRIEFLY = Duration.ofSeconds(1);
+
+    /** Longer than any test takes. */
+    static final Duration PATIENTLY = Duration.ofMinutes(5);
+
+    final ManualClock clock = new ManualClock(NOON);
+    final RunLog log = new RunLog();
+    final List<Instance> instances = new ArrayList<>();
+
+    /** Looks at the job, and takes no part in it. */
+    private @Nullable Quorate operator;
+
+    private @Nullable Watcher<JobSnapshot> watcher;
+
+    /** A job on one instance, and its clock. */
+    record Instance(ScheduledJob job, ManualClock clock) {
+
+        /** Returns whether it has its turn, and nothing to do. */
+        boolean isIdle(JobSnapshot state) {
+            return job.state() instanceof Candidate.State.Leading
+                    && state.revision() > 0
+                    && state.running().isEmpty()
+                    && state.nextDueAt().map(clock.instant()::isBefore).orElse(true);
+        }
+    }
+
+    static Instant minute(int minute) {
+        return NOON.plus(Duration.ofMinutes(minute));
+    }
+
+    static JobOptions.Builder options(ManualClock clock) {
+        return JobOptions.builder().clock(clock);
+    }
+
+    ScheduledJob start(String owner, Schedule schedule, ScheduledJob.AsyncBody body) {
+        return start(owner, schedule, body, options -> options);
+    }
+
+    ScheduledJob start(
+            String owner, Schedule schedule, ScheduledJob.AsyncBody body, UnaryOperator<JobOptions.Builder> change) {
+        return start(open(owner), schedule, body, change);
+    }
+
+    ScheduledJob start(
+            Quorate client, Schedule schedule, ScheduledJob.AsyncBody body, UnaryOperator<JobOptions.Builder> change) {
+        JobOptions options = change.apply(options(clock)).build();
+        ScheduledJob job = client.scheduledJobAsync(NAME, schedule, body, options);
+        start(job, (ManualClock) options.clock());
+        return job;
+    }
+
+    void start(ScheduledJob job, ManualClock own) {
+        instances.add(new Instance(job, own));
+        if (operator == null) {
+            operator = open("operator");
+            watcher = operator.watchJob(NAME);
+            await(watcher.awaitAsync(state -> true));
+        }
+        job.start();
+    }
+
+    JobSnapshot current() {
+        return requireNonNull(watcher, "started").current();
+    }
+
+    /**
+     * Sets the clock that most instances share, and touches the entry of the job: then they look at their clocks at once, and not up to a
+     * second later.
+     */
+    void setClocks(Instant now) {
+        clock.set(now);
+        Quorate client = requireNonNull(operator, "started");
+        await(client.getAsync(ENTRY)
+                .thenCompose(entry -> client.commitAsync(Commit.builder()
+                        .update(entry.orElseThrow(), entry.orElseThrow().value())
+                        .build()))
+                .handle((done, failure) -> true));
+    }
+
+    /** Waits until the instance whose turn it is has nothing to do. */
+    void eventuallyIdle() {
+        eventually(
+                () -> {
+                    JobSnapshot state = current();
+                    return instances.stream().anyMatch(each -> each.isIdle(state));
+                },
+                "nothing is to be done");
+    }
+
+    /** Makes a whole exchange with the backend, in which a run would begin if it could. */
+    void exchange(ScheduledJob job) {
+        await(job.resumeAsync());
+    }
+
+    /** Waits until nothing is to be done, and then for the run of the next due time. */
+    void advanceToRun(Instant dueAt) {
+        eventuallyIdle();
+        int before = log.size();
+        setClocks(dueAt);
+        eventually(() -> log.size() > before, "the job runs");
+        assertThat(log.last().run.dueAt()).isEqualTo(dueAt);
+    }
+
+    List<Run> runs(Outcome outcome) {
+        return current().runs().stream().filter(run -> run.outcome() == outcome).toList();
+    }
+}

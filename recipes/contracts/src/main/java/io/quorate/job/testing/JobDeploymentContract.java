@@ -1,0 +1,245 @@
+package io.quorate.job.testing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.Bytes;
+import io.quorate.Commit;
+import io.quorate.Quorate;
+import io.quorate.job.JobOptions.MissedRuns;
+import io.quorate.job.JobSnapshot.Outcome;
+import io.quorate.job.Schedule;
+import io.quorate.job.ScheduledJob;
+import io.quorate.leader.Candidate;
+import io.quorate.spi.testing.Fault;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Contract of scheduled jobs during deployments, restarts and outages, for every backend. */
+public abstract class JobDeploymentContract extends JobContract {
+
+    private static final Schedule ON_THE_10TH = Schedule.cron("0 0 10 * *", ZoneOffset.UTC);
+    private static final Schedule ON_THE_11TH = Schedule.cron("0 0 11 * *", ZoneOffset.UTC);
+    private static final Schedule DAILY = Schedule.cron("@daily", ZoneOffset.UTC);
+
+    // ---- two schedules side by side
+
+    @Test
+    void dueTimesOfAWaitingInstanceRun() {
+        start("daily", DAILY, log.brief("daily"));
+        eventuallyIdle();
+        start("minutely", EACH_MINUTE, log.brief("minutely"));
+
+        for (int minute = 1; minute <= 3; minute++) {
+            advanceToRun(minute(minute));
+        }
+
+        assertThat(log.dueTimes()).containsExactly(minute(1), minute(2), minute(3));
+    }
+
+    @Test
+    void dueTimeOfBothSchedulesRunsOnce() {
+        start("a", Schedule.every(Duration.ofMinutes(2)), log.brief("a"));
+        start("b", Schedule.every(Duration.ofMinutes(3)), log.brief("b"));
+        List<Instant> all = List.of(minute(2), minute(3), minute(4), minute(6), minute(8), minute(9));
+
+        all.forEach(this::advanceToRun);
+
+        assertThat(log.dueTimes()).isEqualTo(all);
+        assertThat(runs(Outcome.SKIPPED)).isEmpty();
+    }
+
+    @Test
+    void dueTimeThatAnotherScheduleOvertookIsRecorded() {
+        ManualClock behind = new ManualClock(NOON);
+        start("a", Schedule.every(Duration.ofMinutes(3)), log.brief("a"));
+        eventuallyIdle();
+        start("b", Schedule.every(Duration.ofMinutes(2)), log.brief("b"), options -> options.clock(behind));
+
+        advanceToRun(minute(3));
+
+        eventually(() -> runs(Outcome.SKIPPED).size() == 1, "the skip is recorded");
+        assertThat(runs(Outcome.SKIPPED).get(0).dueAt()).isEqualTo(minute(2));
+        assertThat(log.dueTimes()).containsExactly(minute(3));
+    }
+
+    // ---- a changed schedule
+
+    @Test
+    void movedMonthlyJobDoesNotRunAtTheDeployment() {
+        ScheduledJob before = start("a", ON_THE_10TH, log.brief("a"));
+        advanceToRun(day("01-10"));
+
+        deploy(before, day("01-25"), ON_THE_11TH, MissedRuns.LATEST);
+        setClocks(day("02-10"));
+        advanceToRun(day("02-11"));
+
+        assertThat(log.dueTimes()).containsExactly(day("01-10"), day("02-11"));
+        assertThat(runs(Outcome.SKIPPED)).isEmpty();
+    }
+
+    @Test
+    void newLambdaHasNoDueTimesBeforeItsDeployment() {
+        ScheduledJob before = start("a", after -> ON_THE_10TH.next(after), log.brief("a"));
+        advanceToRun(day("01-10"));
+
+        deploy(before, day("01-25"), after -> DAILY.next(after), MissedRuns.ALL);
+        advanceToRun(day("01-26"));
+
+        assertThat(log.dueTimes()).containsExactly(day("01-10"), day("01-26"));
+    }
+
+    @Test
+    void scheduleThatDiffersOnlyAtNightIsANewOne() {
+        ScheduledJob before = start("a", Schedule.cron("* 9-17 * * *", ZoneOffset.UTC), log.brief("a"));
+
+        deploy(before, minute(600), EACH_MINUTE, MissedRuns.ALL);
+
+        assertThat(log.size()).isZero();
+        assertThat(runs(Outcome.SKIPPED)).singleElement().satisfies(skipped -> {
+            assertThat(skipped.dueAt()).isEqualTo(minute(1));
+            assertThat(skipped.reason()).contains("schedule was changed");
+        });
+    }
+
+    @Test
+    void rollingDeploymentRunsNoFormerDueTime() {
+        ScheduledJob before = start("a", ON_THE_10TH, log.brief("a"));
+        advanceToRun(day("01-10"));
+        setClocks(day("01-25"));
+        ScheduledJob next = start("b", DAILY, log.brief("b"), options -> options.missedRuns(MissedRuns.ALL));
+        exchange(next);
+
+        await(before.closeAsync());
+        advanceToRun(day("01-26"));
+
+        assertThat(log.dueTimes()).containsExactly(day("01-10"), day("01-26"));
+    }
+
+    @Test
+    void rollbackRunsNoDueTimeFromTheTimeBetween() {
+        ScheduledJob first = start("a", ON_THE_10TH, log.brief("a"));
+        advanceToRun(day("01-10"));
+        ScheduledJob second = deploy(first, day("01-25"), ON_THE_11TH, MissedRuns.LATEST);
+        setClocks(day("02-10").plusSeconds(3_600));
+
+        deploy(second, clock.instant(), ON_THE_10TH, MissedRuns.ALL);
+        advanceToRun(day("03-10"));
+
+        assertThat(log.dueTimes()).containsExactly(day("01-10"), day("03-10"));
+    }
+
+    @Test
+    void restartWithAnEqualLambdaCatchesUp() {
+        ScheduledJob before = start("a", DAILY, log.brief("a"));
+
+        deploy(before, day("01-03").plusSeconds(3_600), after -> DAILY.next(after), MissedRuns.ALL);
+
+        assertThat(log.dueTimes()).containsExactly(day("01-02"), day("01-03"));
+    }
+
+    /** The entry has no line about its schedule. Its next due time shows whether the schedule is the same. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void entryOfAnEarlierReleaseIsUnderstood(boolean isSame) {
+        String value = "quorate job 1\ndecidedUntil=" + day("01-10") + "\nnextDueAt=" + day("02-10");
+        await(open("old")
+                .commitAsync(Commit.builder().create(ENTRY, Bytes.utf8(value)).build()));
+        clock.set(day("02-25"));
+
+        start("a", isSame ? ON_THE_10TH : ON_THE_11TH, log.brief("a"));
+        eventuallyIdle();
+
+        assertThat(log.dueTimes()).isEqualTo(isSame ? List.of(day("02-10")) : List.of());
+    }
+
+    // ---- restarts and outages
+
+    @Test
+    void restartUnderTheSameNameRunsTheDueTimeOnce() {
+        fixture().require(Fault.EXPIRE, Fault.HANG);
+        Quorate killed = open("a", Duration.ofSeconds(30));
+        start(killed, EACH_HOUR, log.brief("killed"), options -> options.clock(new ManualClock(NOON)));
+        eventuallyIdle();
+        ScheduledJob restarted = start("a", EACH_HOUR, log.brief("restarted"));
+        eventually(() -> restarted.state() instanceof Candidate.State.Waiting, "it waits for the old session");
+        setClocks(minute(60));
+
+        fixture().expire(session(killed));
+
+        eventually(() -> runs(Outcome.SUCCEEDED).size() == 1, "the due time runs");
+        assertThat(log.all()).extracting(entry -> entry.instance).containsExactly("restarted");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SKIP", "LATEST"})
+    void absenceWithinTheToleranceCausesOneRun(MissedRuns missed) {
+        Schedule often = Schedule.every(Duration.ofSeconds(5));
+        ScheduledJob before = start("a", often, log.brief("a"));
+
+        deploy(before, minute(4), often, missed);
+
+        assertThat(log.dueTimes()).containsExactly(minute(4));
+        assertThat(runs(Outcome.SKIPPED)).singleElement().satisfies(skipped -> {
+            assertThat(skipped.dueAt()).isEqualTo(NOON.plusSeconds(5));
+            assertThat(skipped.lastDueAt()).isEqualTo(minute(4).minusSeconds(5));
+        });
+    }
+
+    @Test
+    void dueTimesDuringAPauseAreRecorded() {
+        ScheduledJob job = start("a", EACH_MINUTE, log.brief("a"));
+        eventuallyIdle();
+        await(job.pauseAsync("maintenance"));
+        setClocks(minute(3));
+
+        await(job.resumeAsync());
+
+        eventually(() -> runs(Outcome.SKIPPED).size() == 1, "the skip is recorded");
+        assertThat(runs(Outcome.SKIPPED).get(0).lastDueAt()).isEqualTo(minute(3));
+        assertThat(runs(Outcome.SKIPPED).get(0).reason()).contains("paused");
+        assertThat(log.size()).isZero();
+    }
+
+    // ---- shutdown
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void runFinishesWithinTheCloseGrace(boolean closesClient) {
+        Quorate client = open("a");
+        ScheduledJob job = start(client, EACH_MINUTE, log.obedient("a"), options -> options);
+        advanceToRun(minute(1));
+
+        CompletableFuture<Void> closed = closesClient ? client.closeAsync() : job.closeAsync();
+        exchange(job);
+
+        assertThat(log.last().run.shouldStop()).isFalse();
+        assertThat(closed).isNotDone();
+        log.last().end.complete(null);
+        await(closed);
+        eventually(() -> runs(Outcome.SUCCEEDED).size() == 1, "the run has succeeded");
+    }
+
+    /** Closes an idle job, and starts its successor at a later time. */
+    private ScheduledJob deploy(ScheduledJob before, Instant time, Schedule schedule, MissedRuns missed) {
+        eventuallyIdle();
+        await(before.closeAsync());
+        clock.set(time);
+        ScheduledJob job = start("a", schedule, log.brief("a"), options -> options.missedRuns(missed));
+        eventuallyIdle();
+        // The next due time of the former schedule may have made the job look idle.
+        eventually(() -> current().nextDueAt().equals(schedule.next(time)), "the new schedule applies");
+        eventuallyIdle();
+        return job;
+    }
+
+    private static Instant day(String monthAndDay) {
+        return Instant.parse("2026-" + monthAndDay + "T00:00:00Z");
+    }
+}

@@ -1,0 +1,25 @@
+package io.quorate.job;
+
+import io.quorate.job.testing.JobDeploymentContract;
+import io.quorate.spi.testing.BackendFixture;
+import io.quorate.spi.testing.ModelFixture;
+import java.time.Duration;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Deployments of scheduled jobs on the model backend, in several worlds whose random delays differ. */
+@ParameterizedClass
+@ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+final class ModelJobDeploymentContractTest extends JobDeploymentContract {
+
+    private final long seed;
+
+    ModelJobDeploymentContractTest(long seed) {
+        this.seed = seed;
+    }
+
+    @Override
+    public BackendFixture newFixture() {
+        return new ModelFixture(seed, Duration.ofMillis(seed % 4 * 3));
+    }
+}

@@ -1,0 +1,268 @@
+package io.quorate.job.testing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.Quorate;
+import io.quorate.job.JobOptions.MissedRuns;
+import io.quorate.job.JobSnapshot.Outcome;
+import io.quorate.job.Schedule;
+import io.quorate.job.ScheduledJob;
+import io.quorate.leader.Candidate;
+import io.quorate.spi.Session;
+import io.quorate.spi.SessionState;
+import io.quorate.spi.testing.BackendFixture;
+import io.quorate.spi.testing.ModelFixture;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Scheduled jobs during outages and hangs that outlast a session, in virtual time. */
+@ParameterizedClass
+@ValueSource(longs = {1, 2, 3, 4})
+final class JobOutageTest extends JobContract {
+
+    private final long seed;
+
+    JobOutageTest(long seed) {
+        this.seed = seed;
+    }
+
+    @Override
+    public BackendFixture newFixture() {
+        return new ModelFixture(seed, Duration.ofMillis(seed % 4 * 3));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void dueTimeDuringAnOutageRunsOnce(int instances) {
+        for (int i = 0; i < instances; i++) {
+            start(open("a" + i, Duration.ofSeconds(15)), EACH_HOUR, log.brief("a"), options -> options);
+        }
+        eventuallyIdle();
+
+        fixture().stopService();
+        clock.set(minute(60));
+        pass(25);
+        fixture().startService();
+        pass(60);
+
+        assertThat(log.dueTimes()).containsExactly(minute(60));
+        assertThat(current().runs()).singleElement().matches(run -> run.outcome() == Outcome.SUCCEEDED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void claimWhoseReplyCameTooLateRunsOnce(int instances) {
+        Session session = cutOffAfterTheClaim(EACH_HOUR, instances, MissedRuns.LATEST);
+
+        fixture().restore(session);
+        pass(60);
+
+        assertThat(log.dueTimes()).containsExactly(minute(60));
+        assertThat(log.last().run.isRepeated()).isFalse();
+        assertThat(current().runs()).singleElement().matches(run -> run.outcome() == Outcome.SUCCEEDED);
+    }
+
+    @Test
+    void claimThatIsTakenBackTooLateForSkipIsSkipped() {
+        Session session = cutOffAfterTheClaim(EACH_HOUR, 1, MissedRuns.SKIP);
+        clock.set(minute(90));
+
+        fixture().restore(session);
+        pass(60);
+
+        assertThat(log.size()).isZero();
+        assertThat(current().runs()).singleElement().matches(run -> run.outcome() == Outcome.SKIPPED);
+    }
+
+    @Test
+    void claimThatALaterRunOvertookIsSkipped() {
+        Session session = cutOffAfterTheClaim(EACH_HOUR, 2, MissedRuns.LATEST);
+        advanceToRun(minute(120));
+
+        fixture().restore(session);
+        pass(60);
+
+        assertThat(log.dueTimes()).containsExactly(minute(120));
+        assertThat(runs(Outcome.LOST)).isEmpty();
+        assertThat(runs(Outcome.SKIPPED))
+                .singleElement()
+                .matches(run -> run.dueAt().equals(minute(60)));
+    }
+
+    /** Lets the claim of the first instance take effect, and cuts that instance off for longer than its session. */
+    private Session cutOffAfterTheClaim(Schedule schedule, int instances, MissedRuns missed) {
+        Quorate first = open("a");
+        start(first, schedule, log.brief("a"), options -> options.missedRuns(missed));
+        eventuallyIdle();
+        for (int i = 1; i < instances; i++) {
+            start("b", schedule, log.brief("b"));
+        }
+        pass(1);
+        Session session = session(first);
+        fixture().loseNextReply(session);
+        clock.set(minute(60));
+        eventually(() -> session.state() != SessionState.CONNECTED, "the reply is lost");
+        fixture().cut(session);
+        fixture().expire(session);
+        pass(25);
+        assertThat(log.size()).isZero();
+        assertThat(current().runs()).as("the claim").hasSize(1);
+        return session;
+    }
+
+    @Test
+    void instanceThatIsClosedDuringAnOutageLosesNoRun() {
+        Quorate client = open("a", Duration.ofSeconds(15));
+        ScheduledJob job = start(client, EACH_HOUR, log.brief("a"), options -> options);
+        eventuallyIdle();
+        fixture().stopService();
+        pass(1);
+        clock.set(minute(60));
+        pass(2);
+
+        var unused = job.closeAsync();
+        pass(5);
+        fixture().startService();
+        start("b", EACH_HOUR, log.brief("b"));
+        pass(60);
+
+        assertThat(log.dueTimes()).containsExactly(minute(60));
+        assertThat(runs(Outcome.LOST)).isEmpty();
+    }
+
+    @Test
+    void runThatSucceededDuringAnOutageIsNotLost() {
+        Quorate client = open("a");
+        start(client, EACH_HOUR, log.lasting("a"), options -> options.repeatLostRuns(true));
+        advanceToRun(minute(60));
+        Session session = session(client);
+
+        fixture().cut(session);
+        log.last().end.complete(null);
+        pass(25);
+        fixture().restore(session);
+        pass(60);
+
+        assertThat(log.size()).isOne();
+        assertThat(current().runs()).singleElement().matches(run -> run.outcome() == Outcome.SUCCEEDED);
+    }
+
+    /** The instance learns late of the other one's last run. That must not look like a clock that is ahead. */
+    @Test
+    void instanceThatWasCutOffRunsTheLatestDueTimeOnly() {
+        ScheduledJob other = start("a", EACH_MINUTE, log.brief("a"));
+        eventuallyIdle();
+        Quorate client = open("b");
+        start(client, EACH_MINUTE, log.brief("b"), options -> options);
+        pass(1);
+        Session session = session(client);
+        fixture().cut(session);
+        advanceToRun(minute(1));
+        await(other.closeAsync());
+        pass(25);
+
+        clock.set(minute(5));
+        fixture().restore(session);
+        pass(60);
+
+        assertThat(log.dueTimes()).containsExactly(minute(1), minute(5));
+    }
+
+    @Test
+    void dueTimeBetweenTwoStartsOfANewScheduleIsRecorded() {
+        start("old", EACH_HOUR, log.lasting("old"));
+        advanceToRun(minute(60));
+        Quorate first = open("first", Duration.ofMinutes(1));
+        start(first, EACH_MINUTE, log.brief("first"), options -> options);
+        Session session = session(first);
+        fixture().cut(session);
+        clock.set(minute(61));
+        start("second", EACH_MINUTE, log.brief("second"));
+        log.last().end.complete(null);
+        pass(5);
+
+        fixture().restore(session);
+
+        eventually(() -> runs(Outcome.SKIPPED).size() == 1, "the skip is recorded");
+        assertThat(runs(Outcome.SKIPPED).get(0).dueAt()).isEqualTo(minute(61));
+    }
+
+    @Test
+    void outageWithinTheToleranceCausesOneRun() {
+        start("a", EACH_MINUTE, log.brief("a"));
+        advanceToRun(minute(1));
+        eventuallyIdle();
+
+        fixture().stopService();
+        for (int minute = 2; minute <= 5; minute++) {
+            clock.set(minute(minute));
+            pass(10);
+        }
+        fixture().startService();
+        pass(60);
+
+        assertThat(log.dueTimes()).containsExactly(minute(1), minute(5));
+    }
+
+    @Test
+    void runIsToldToStopWhenTheGraceEnds() {
+        ScheduledJob job = start("a", EACH_MINUTE, log.lasting("a"));
+        advanceToRun(minute(1));
+
+        CompletableFuture<Void> closed = job.closeAsync();
+        pass(9);
+        assertThat(log.last().stopped).isFalse();
+        eventually(() -> log.last().stopped, "the body is told to stop");
+        assertThat(log.last().heldWhenStopped).isTrue();
+        pass(2);
+
+        assertThat(closed).isDone();
+        assertThat(job.state()).isEqualTo(new Candidate.State.Closed(false));
+    }
+
+    @Test
+    void evictedBodyThatHangsDoesNotStopTheOthers() {
+        start("a", EACH_MINUTE, log.lasting("a"));
+        eventuallyIdle();
+        start("b", EACH_MINUTE, log.brief("b"));
+        advanceToRun(minute(1));
+
+        fixture().deleteRaw(log.last().run.guard().key());
+
+        advanceToRun(minute(2));
+        advanceToRun(minute(3));
+        assertThat(log.all()).extracting(entry -> entry.instance).containsExactly("a", "b", "b");
+    }
+
+    @Test
+    void scheduleThatFailsForAWhileLosesNoRun() {
+        AtomicBoolean fails = new AtomicBoolean();
+        Schedule flaky = after -> {
+            if (fails.get()) {
+                throw new IllegalStateException("a user's schedule fails");
+            }
+            return EACH_HOUR.next(after);
+        };
+        start("a", flaky, log.lasting("a"));
+        advanceToRun(minute(60));
+
+        fails.set(true);
+        log.last().end.complete(null);
+        clock.set(minute(120));
+        pass(20);
+        fails.set(false);
+
+        eventually(() -> log.dueTimes().contains(minute(120)), "the next due time runs");
+        assertThat(runs(Outcome.SUCCEEDED)).hasSize(1);
+        log.last().end.complete(null);
+    }
+
+    private void pass(int seconds) {
+        fixture().virtualTime().orElseThrow().advance(Duration.ofSeconds(seconds));
+    }
+}
