@@ -2,8 +2,6 @@ package io.quorate.internal.discovery;
 
 import io.quorate.Bytes;
 import io.quorate.Commit;
-import io.quorate.CommitFailedException.Reason;
-import io.quorate.CommitResult;
 import io.quorate.Key;
 import io.quorate.internal.Failures;
 import io.quorate.spi.Session;
@@ -33,15 +31,14 @@ final class CloseMarker {
         return service.child("~closed");
     }
 
-    /** Writes the marker. Instances that close at the same time do not conflict. */
-    static CompletableFuture<CommitResult> write(Session session, Key service) {
+    /** Writes the marker. If another instance creates it meanwhile, that write serves both. */
+    static CompletableFuture<?> write(Session session, Key service) {
         Commit update = Commit.builder().update(keyOf(service), Bytes.EMPTY).build();
         Commit create = Commit.builder().create(keyOf(service), Bytes.EMPTY).build();
         return Failures.commit(session, update)
                 .exceptionallyCompose(Failures.ifOutdated(() -> Failures.commit(session, create)))
-                .exceptionallyCompose(failure -> Reason.KEY_EXISTS.isReasonOf(Failures.cause(failure))
-                        ? Failures.commit(session, update)
-                        : CompletableFuture.failedFuture(failure));
+                .thenApply(done -> true)
+                .exceptionallyCompose(Failures.ifOutdated(() -> CompletableFuture.completedFuture(false)));
     }
 
     /** Applies the next batch of a watch on the service. */

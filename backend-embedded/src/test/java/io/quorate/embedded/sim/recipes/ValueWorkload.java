@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
  * of both.
  *
  * <p>N19: the number equals the confirmed additions, plus at most the uncertain ones. No two additions have the same
- * sum, unless the operator has deleted the number. No id is returned twice, and the ids of a client increase. After the
+ * sum, unless the operator has deleted the number. No id is returned twice, the floor never falls, and the ids of a client increase. After the
  * faults, all calls end, and each client reads the number and gets an id.
  */
 final class ValueWorkload implements Workload {
@@ -38,6 +38,7 @@ final class ValueWorkload implements Workload {
 
     private final Set<Long> sums = new HashSet<>();
     private final Set<Long> ids = new HashSet<>();
+    private long highestOffset;
     private long confirmed;
 
     /** The unconfirmed additions that may count. */
@@ -171,36 +172,49 @@ final class ValueWorkload implements Workload {
     public void join(RecipeClient client) {
         Instance instance = new Instance(client);
         instances.add(instance);
-        client.soon(instance::act);
-        if (hasOperator) {
-            client.repeat(1_000, () -> !faultsOver && !client.isClosing(), () -> delete(client));
+        if (!hasOperator) {
+            client.soon(instance::act);
+        } else {
+            // A new client knows no floor but its own, so it should often be the first to find the entry deleted.
+            client.soon(() -> delete(client).whenComplete((done, failure) -> client.soon(instance::act)));
+            client.repeat(1_000, () -> !faultsOver && !client.isClosing(), () -> {
+                var unused = delete(client);
+            });
         }
     }
 
-    private void delete(RecipeClient operator) {
+    private CompletableFuture<?> delete(RecipeClient operator) {
         Key doomed = operator.random().chance(0.5) ? NUMBER : IDS;
         Commit.Builder removal = Commit.builder();
         engine.committedBelow(doomed, engine.committedIndex())
                 .descendingMap()
                 .keySet()
                 .forEach(removal::delete);
-        if (engine.committed(doomed) != null) {
-            operator.trace(() -> "as operator removes " + doomed);
-            var unused = operator.quorate().session().thenCompose(session -> session.commit(removal.build()));
+        if (engine.committed(doomed) == null) {
+            return CompletableFuture.completedFuture(null);
         }
+        operator.trace(() -> "as operator removes " + doomed);
+        return operator.quorate().session().thenCompose(session -> session.commit(removal.build()));
     }
 
     @Override
     public void check() {
         instances.removeIf(instance -> !instance.client.isAlive());
-        long number = committed();
+        long number = committed(NUMBER);
         if (!hasOperator && (number < confirmed || number > confirmed + uncertain)) {
             engine.violated("AdditionsCountOnce", describe());
         }
+        if (engine.committed(IDS) != null) {
+            if (committed(IDS) < highestOffset) {
+                engine.violated(
+                        "FloorNeverFalls", "the offset of ids is " + committed(IDS) + " after " + highestOffset);
+            }
+            highestOffset = committed(IDS);
+        }
     }
 
-    private long committed() {
-        Entry entry = engine.committed(NUMBER);
+    private long committed(Key key) {
+        Entry entry = engine.committed(key);
         Bytes value = entry == null ? null : entry.value();
         return value == null ? 0 : Long.parseLong(value.utf8());
     }
@@ -217,7 +231,7 @@ final class ValueWorkload implements Workload {
 
     @Override
     public String describe() {
-        return "the number is " + committed() + ", with " + confirmed + " confirmed additions and " + uncertain
+        return "the number is " + committed(NUMBER) + ", with " + confirmed + " confirmed additions and " + uncertain
                 + " uncertain ones; calls that have not ended: "
                 + instances.stream()
                         .map(instance -> instance.client.name() + " " + instance.pending)

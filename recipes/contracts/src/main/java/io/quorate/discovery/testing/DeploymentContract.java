@@ -3,6 +3,7 @@ package io.quorate.discovery.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
 import io.quorate.Quorate;
 import io.quorate.discovery.BalancerOptions;
@@ -13,10 +14,12 @@ import io.quorate.discovery.ServiceBalancer;
 import io.quorate.discovery.ServiceBalancer.Pick;
 import io.quorate.discovery.ServiceBalancer.View;
 import io.quorate.discovery.ServiceRegistration;
+import io.quorate.spi.Backend;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.testing.Fault;
 import io.quorate.spi.testing.VirtualTime;
+import io.quorate.testing.AlteredBackend;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -30,6 +33,7 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
@@ -81,6 +85,50 @@ abstract class DeploymentContract extends BalancerContract {
 
         eventually(() -> payments.current().instances().isEmpty(), "the caller sees the latest state");
         assertThat(payments.view()).isEmpty();
+    }
+
+    @Test
+    void instanceWhoseDrainIsRefusedOnceIsNotKept() {
+        VirtualTime unused = virtualTime();
+        AtomicBoolean refuses = new AtomicBoolean();
+        Backend backend = AlteredBackend.of(
+                fixture().backend(),
+                (operation, call) -> operation.equals("commit") && refuses.getAndSet(false)
+                        ? CompletableFuture.failedFuture(new BackendUnavailableException("overloaded", null))
+                        : call.get());
+        ServiceBalancer payments = open("caller").watchService(NAME);
+        ServiceRegistration only = open(backend, options("a")).registerService(NAME, endpoint(1), AT_ONCE);
+        listed(payments, 1);
+        refuses.set(true);
+
+        await(only.closeAsync());
+
+        eventually(() -> payments.current().instances().isEmpty(), "the entry is gone");
+        assertThat(payments.view()).isEmpty();
+    }
+
+    @Test
+    void closeBeforeTheFileDoesNotEndTheLastResort() {
+        fixture().require(Fault.STOP_SERVICE);
+        VirtualTime unused = virtualTime();
+        Path file = directory.resolve("payments.last-good");
+        BalancerOptions options = DEFAULTS.toBuilder().lastGoodFile(file).build();
+        Quorate earlier = open("caller");
+        await(earlier.registerService(NAME, endpoint(2), AT_ONCE).closeAsync());
+        Session cutOff = crashable(1);
+        earlier.watchService(NAME, options);
+        eventually(() -> contains(file, "port=1"), "the file has the instance");
+        await(earlier.closeAsync());
+        await(cutOff.closeAsync());
+        fixture().stopService();
+        ServiceBalancer payments = openLazily("caller").watchService(NAME, options);
+        listed(payments, 1);
+        assertThat(picked(payments, 1)).containsOnlyKeys(1);
+
+        fixture().startService();
+
+        listed(payments);
+        assertThat(picked(payments, 1)).as("it has answered").containsOnlyKeys(1);
     }
 
     @Test

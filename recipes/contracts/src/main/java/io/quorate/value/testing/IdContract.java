@@ -181,7 +181,7 @@ public abstract class IdContract extends RecipeContract {
         assertThat(take(1, open("new").idGenerator(NAME))).isGreaterThan(last);
     }
 
-    /** An earlier release has stored the floor in the generator's entry only. */
+    /** An earlier release has raised the floor in the generator's entry only. */
     @Test
     void floorOfAnEarlierReleaseIsCopied() {
         fixture().require(Fault.DELETE_RAW);
@@ -189,6 +189,7 @@ public abstract class IdContract extends RecipeContract {
         await(session(client)
                 .commit(Commit.builder()
                         .create(ENTRY, Bytes.utf8("1000000000000"))
+                        .create(COPY, Bytes.utf8("0"))
                         .build()));
         long last = take(1, client.idGenerator(NAME));
         await(client.closeAsync());
