@@ -50,6 +50,7 @@ import io.quorate.internal.queue.TaskKeys;
 import io.quorate.internal.queue.TaskQueues;
 import io.quorate.internal.shard.PlannedShardOwner;
 import io.quorate.internal.shard.ShardKeys;
+import io.quorate.internal.shard.ShardLoads;
 import io.quorate.internal.shard.ShardMapProjection;
 import io.quorate.internal.value.SharedValues;
 import io.quorate.job.JobOptions;
@@ -112,6 +113,7 @@ public final class Quorate implements AutoCloseable {
     private final SharedValues values;
     private final QueueKeys queues;
     private final TaskQueues taskQueues;
+    private final ShardLoads shardLoads = new ShardLoads();
     private final AtomicInteger watchers = new AtomicInteger();
 
     private Quorate(ClientLifecycle lifecycle) {
@@ -420,11 +422,11 @@ public final class Quorate implements AutoCloseable {
     /**
      * Returns an owner that serves a share of the shards of a service, once it is started. Every instance of the service has one.
      *
-     * @param shards the number of shards, 1 to {@value ShardOwner#MAX_SHARDS}. The first instance decides it for all.
+     * @param shards the number of shards, 1 to {@value ShardOwner#MAX_SHARDS}. All running instances must have the same.
      * @throws IllegalArgumentException if the number of shards is out of its range
      */
     public ShardOwner shardOwner(String name, int shards, ShardOwner.Body body, ShardOptions options) {
-        return PlannedShardOwner.blocking(client, name, shards, shardKeys(name), body, options);
+        return PlannedShardOwner.blocking(client, name, shards, shardKeys(name), shardLoads, body, options);
     }
 
     /**
@@ -433,7 +435,7 @@ public final class Quorate implements AutoCloseable {
      * @throws IllegalArgumentException if the number of shards is out of its range
      */
     public ShardOwner shardOwnerAsync(String name, int shards, ShardOwner.AsyncBody body, ShardOptions options) {
-        return PlannedShardOwner.async(client, name, shards, shardKeys(name), body, options);
+        return PlannedShardOwner.async(client, name, shards, shardKeys(name), shardLoads, body, options);
     }
 
     /**

@@ -14,6 +14,9 @@ public final class ShardOptions {
     /** The default of {@link #closeGrace()}: 10 seconds. */
     public static final Duration DEFAULT_CLOSE_GRACE = Duration.ofSeconds(10);
 
+    /** The default of {@link #failurePause()}: 30 seconds. */
+    public static final Duration DEFAULT_FAILURE_PAUSE = Duration.ofSeconds(30);
+
     /** The largest {@link #weight()}. */
     public static final int MAX_WEIGHT = 1_000;
 
@@ -23,12 +26,14 @@ public final class ShardOptions {
     private final int weight;
     private final Duration returnGrace;
     private final Duration closeGrace;
+    private final Duration failurePause;
 
     private ShardOptions(Builder from) {
         this.address = from.address;
         this.weight = from.weight;
         this.returnGrace = from.returnGrace;
         this.closeGrace = from.closeGrace;
+        this.failurePause = from.failurePause;
         // An owner announces its address as a candidate for leadership does, whose options check it.
         address.ifPresent(text -> LeaderElectionOptions.builder().address(text).build());
         if (weight < 1 || weight > MAX_WEIGHT) {
@@ -36,6 +41,10 @@ public final class ShardOptions {
         }
         checkGrace("return grace", returnGrace);
         checkGrace("close grace", closeGrace);
+        if (failurePause.isNegative() || failurePause.isZero() || failurePause.compareTo(MAX_GRACE) > 0) {
+            throw new IllegalArgumentException(
+                    "the failure pause must be positive and at most " + MAX_GRACE + ", but is " + failurePause);
+        }
     }
 
     private static void checkGrace(String name, Duration grace) {
@@ -74,10 +83,15 @@ public final class ShardOptions {
         return closeGrace;
     }
 
+    /** Returns the value of {@link Builder#failurePause}. */
+    public Duration failurePause() {
+        return failurePause;
+    }
+
     @Override
     public String toString() {
         return "ShardOptions[address=" + address + ", weight=" + weight + ", returnGrace=" + returnGrace
-                + ", closeGrace=" + closeGrace + "]";
+                + ", closeGrace=" + closeGrace + ", failurePause=" + failurePause + "]";
     }
 
     /** Collects options. Not thread-safe. */
@@ -87,6 +101,7 @@ public final class ShardOptions {
         private int weight = 1;
         private Duration returnGrace = Duration.ZERO;
         private Duration closeGrace = DEFAULT_CLOSE_GRACE;
+        private Duration failurePause = DEFAULT_FAILURE_PAUSE;
 
         private Builder() {}
 
@@ -95,6 +110,7 @@ public final class ShardOptions {
             this.weight = from.weight;
             this.returnGrace = from.returnGrace;
             this.closeGrace = from.closeGrace;
+            this.failurePause = from.failurePause;
         }
 
         /**
@@ -127,6 +143,16 @@ public final class ShardOptions {
          */
         public Builder closeGrace(Duration value) {
             this.closeGrace = value;
+            return this;
+        }
+
+        /**
+         * Sets how long this instance leaves a shard that has failed on it to the others; positive and at most 1 day,
+         * 30 seconds by default. Then it takes shards again. If one fails again, the pause doubles, up to 16 times this
+         * value.
+         */
+        public Builder failurePause(Duration value) {
+            this.failurePause = value;
             return this;
         }
 

@@ -1,8 +1,12 @@
 package io.quorate.shard;
 
 import io.quorate.QuorateException;
+import io.quorate.spi.internal.Printable;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -13,8 +17,9 @@ import java.util.concurrent.CompletionStage;
  * between instances of the same weight. When an instance joins or leaves, only the shards move that have to. The plan excludes no
  * one: each shard has a queue of its own, and only the first instance in that queue owns the shard.
  *
- * <p>In a planned hand-over, the body of the old owner ends before that of the new one begins. If a body ends by itself or throws
- * an exception, it starts again on the same instance, with increasing delays, and other shards are not affected.
+ * <p>In a planned hand-over, the body of the old owner ends before that of the new one begins. If a body ends by itself, it
+ * starts again on the same instance. If it throws an exception, it does so with increasing delays, and after five failures in a row
+ * another instance gets the shard, see {@link State.Degraded}. Other shards are not affected.
  *
  * <p>Safe for use by many threads.
  */
@@ -115,7 +120,30 @@ public interface ShardOwner extends AutoCloseable {
         record Serving(int forced) implements State {}
 
         /**
-         * It cannot take part, because it does not fit the others.
+         * It takes part, but cannot serve some shards: their bodies fail or hang, or the backend refuses its claims.
+         *
+         * <p>After five failures in a row, it leaves such a shard to the other instances for {@link
+         * ShardOptions#failurePause()}. If the shard fails on them too, the last one keeps trying.
+         *
+         * @param forced see {@link Serving#forced}
+         * @param failures the last failure of each such shard, by its number
+         */
+        record Degraded(int forced, SortedMap<Integer, Throwable> failures) implements State {
+
+            /** Copies the map. */
+            public Degraded {
+                failures = Collections.unmodifiableSortedMap(new TreeMap<>(failures));
+            }
+
+            @Override
+            public String toString() {
+                return Printable.describe(this);
+            }
+        }
+
+        /**
+         * It serves no shards, because the service has another number of them. It takes over once all instances with
+         * that number have been gone for a session timeout, and their return graces have passed.
          *
          * @param cause why, and what to do
          */

@@ -54,6 +54,7 @@ abstract class QueueCandidate implements Candidate, Candidacy.Listener {
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private Subscription registration = () -> {};
     private @Nullable Term lastTerm;
+    private volatile Consumer<QuorateException> refusals = cause -> {};
 
     /**
      * Creates a candidate.
@@ -139,6 +140,14 @@ abstract class QueueCandidate implements Candidate, Candidacy.Listener {
         return failure.register(callback);
     }
 
+    /**
+     * Sets the listener for each failed attempt to join the queue, whether another one follows or not. The flow of
+     * events calls it after the state has changed. It must not block.
+     */
+    public final void onRefused(Consumer<QuorateException> listener) {
+        refusals = listener;
+    }
+
     @Override
     public final QueueView view() throws InterruptedException {
         return client.ask(candidacy::view, "listing the candidates for '" + name + "'");
@@ -157,6 +166,7 @@ abstract class QueueCandidate implements Candidate, Candidacy.Listener {
     @Override
     public void retrying(QuorateException cause) {
         state = new State.Joining(Optional.of(cause));
+        refusals.accept(cause);
     }
 
     @Override
@@ -164,6 +174,7 @@ abstract class QueueCandidate implements Candidate, Candidacy.Listener {
         state = new State.Failed(cause);
         registration.close();
         failure.give(cause);
+        refusals.accept(cause);
     }
 
     /** Begins a term. */

@@ -40,7 +40,7 @@ public class Term implements Leadership {
         this.ownership = other.ownership;
         this.stop = other.stop;
         this.loss = other.loss;
-        this.stepDown = other.stepDown;
+        this.stepDown = view -> other.stepDown();
     }
 
     /** Tells everything that works under this term to stop. */

@@ -33,8 +33,9 @@ record Plan(int shards, List<Slot> slots) {
      * @param member the revision at which it joined
      * @param returnGrace how long its shards are reserved
      * @param owned the numbers of its shards, in ascending order
+     * @param restarts how often in a row it has passed to a process that seemed to crash again
      */
-    record Slot(String name, long member, Duration returnGrace, List<Integer> owned) {
+    record Slot(String name, long member, Duration returnGrace, List<Integer> owned, int restarts) {
 
         /** Copies the list. */
         Slot {
@@ -58,7 +59,10 @@ record Plan(int shards, List<Slot> slots) {
                             slot.name(),
                             Long.toString(slot.member()),
                             Long.toString(slot.returnGrace().toMillis()),
-                            ranges(slot.owned())));
+                            Ranges.format(slot.owned())));
+            if (slot.restarts() > 0) {
+                fields.put("restarts" + i, slot.restarts());
+            }
         }
         return fields.format(HEADING);
     }
@@ -81,43 +85,18 @@ record Plan(int shards, List<Slot> slots) {
             if (parts.length != 4) {
                 throw new IllegalArgumentException("the line of a member has four parts, not " + parts.length);
             }
-            List<Integer> owned = shards(parts[3]);
+            List<Integer> owned = Ranges.parse(parts[3]);
             for (int shard : owned) {
                 if (shard >= shards || seen.get(shard)) {
                     throw new IllegalArgumentException("shard " + shard + " occurs twice, or is beyond " + shards);
                 }
                 seen.set(shard);
             }
-            slots.add(new Slot(parts[0], Long.parseLong(parts[1]), Duration.ofMillis(Long.parseLong(parts[2])), owned));
+            int restarts =
+                    Integer.parseInt(fields.find("restarts" + slots.size()).orElse("0"));
+            slots.add(new Slot(
+                    parts[0], Long.parseLong(parts[1]), Duration.ofMillis(Long.parseLong(parts[2])), owned, restarts));
         }
         return new Plan(shards, slots);
-    }
-
-    /** Returns numbers in the form {@code 0-25,77}. */
-    private static String ranges(List<Integer> numbers) {
-        StringBuilder text = new StringBuilder();
-        for (int i = 0; i < numbers.size(); i++) {
-            int first = numbers.get(i);
-            while (i + 1 < numbers.size() && numbers.get(i + 1) == numbers.get(i) + 1) {
-                i++;
-            }
-            text.append(text.isEmpty() ? "" : ",").append(first);
-            if (numbers.get(i) > first) {
-                text.append('-').append(numbers.get(i));
-            }
-        }
-        return text.toString();
-    }
-
-    private static List<Integer> shards(String ranges) {
-        List<Integer> numbers = new ArrayList<>();
-        for (String range : ranges.isEmpty() ? new String[0] : ranges.split(",", -1)) {
-            String[] ends = range.split("-", 2);
-            int last = Integer.parseInt(ends[ends.length - 1]);
-            for (int shard = Integer.parseInt(ends[0]); shard <= last; shard++) {
-                numbers.add(shard);
-            }
-        }
-        return numbers;
     }
 }

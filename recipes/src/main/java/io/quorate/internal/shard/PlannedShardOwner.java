@@ -20,15 +20,17 @@ import io.quorate.leader.LeaderElectionOptions;
 import io.quorate.shard.Shard;
 import io.quorate.shard.ShardOptions;
 import io.quorate.shard.ShardOwner;
+import io.quorate.spi.Session;
+import io.quorate.spi.SessionState;
 import io.quorate.spi.Ticket;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
 import io.quorate.spi.internal.EscapingLogger;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BooleanSupplier;
@@ -54,23 +56,32 @@ public final class PlannedShardOwner implements ShardOwner, Feed.Listener {
     private final ShardKeys keys;
     private final ShardOptions options;
     private final LeaderElectionOptions electionOptions;
-    private final Bodies bodies;
     private final BooleanSupplier isNeeded;
     private final SerialExecutor flow;
     private final Feed feed;
     private final ShardView view;
     private final Planner planner;
     private final RejoiningTicket membership;
+    private final ShardFailures failures;
+    private final ServedShard.Context context;
     private final LaneTimer closeTimer;
     private final ConcurrentSkipListMap<Integer, ServedShard> served = new ConcurrentSkipListMap<>();
     private final CompletableFuture<Void> bodiesEnded = new CompletableFuture<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private Subscription registration = () -> {};
+    private Subscription sessionWatch = () -> {};
+    private @Nullable Session session;
+    private long acknowledged;
     private boolean hasJoined;
+    private boolean isHandingOver;
     private boolean isLeavingAll;
     private volatile int forced;
     private volatile boolean started;
     private volatile boolean closing;
+
+    /** Whether the backend is there, but refuses to show the plan. */
+    private volatile boolean isWatchRefused;
+
     private volatile @Nullable QuorateException lastFailure;
     private volatile @Nullable IllegalStateException misfit;
 
@@ -79,6 +90,7 @@ public final class PlannedShardOwner implements ShardOwner, Feed.Listener {
             String name,
             int shards,
             ShardKeys keys,
+            ShardLoads loads,
             Bodies bodies,
             BooleanSupplier isNeeded,
             ShardOptions options) {
@@ -94,41 +106,50 @@ public final class PlannedShardOwner implements ShardOwner, Feed.Listener {
         this.keys = keys;
         this.options = options;
         this.electionOptions = electionOptions(options);
-        this.bodies = bodies;
         this.isNeeded = isNeeded;
         this.flow = new SerialExecutor(what, Runnable::run);
         this.feed = new Feed(client, flow, keys.root(), Watch.Scope.SUBTREE, this);
         this.view = new ShardView(keys);
-        this.membership = new RejoiningTicket(
-                client,
-                flow,
-                what,
-                keys.members(),
-                MEMBER,
-                note(options.weight(), options.returnGrace()),
-                this::planChanged);
-        this.planner = new Planner(client, name, shards, keys, view, this::self, flow);
+        this.failures = new ShardFailures(client, flow, name, options.failurePause(), this::announce);
+        this.context = new ServedShard.Context(
+                client, flow, bodies, this::newElection, failures, this::isConnected, this::leave);
+        this.membership = new RejoiningTicket(client, flow, what, keys.members(), MEMBER, note(), this::planChanged);
+        this.planner = new Planner(client, name, shards, keys, view, loads, this::self, flow);
         this.closeTimer = new LaneTimer(client.delays(), flow);
     }
 
     /** Returns an owner whose bodies block. */
     public static ShardOwner blocking(
-            Client client, String name, int shards, ShardKeys keys, Body body, ShardOptions options) {
+            Client client, String name, int shards, ShardKeys keys, ShardLoads loads, Body body, ShardOptions options) {
         requireNonNull(body, "body");
         Bodies bodies = (shard, callbacks) -> new BlockingRun(term -> body.serve(shard), shard, client.workers());
-        return new PlannedShardOwner(client, name, shards, keys, bodies, () -> false, options);
+        return new PlannedShardOwner(client, name, shards, keys, loads, bodies, () -> false, options);
     }
 
     /** Returns an owner whose bodies do not block. */
     public static ShardOwner async(
-            Client client, String name, int shards, ShardKeys keys, AsyncBody body, ShardOptions options) {
+            Client client,
+            String name,
+            int shards,
+            ShardKeys keys,
+            ShardLoads loads,
+            AsyncBody body,
+            ShardOptions options) {
         requireNonNull(body, "body");
         Bodies bodies = (shard, callbacks) -> new AsyncRun(term -> body.serve(shard), shard, callbacks);
-        return new PlannedShardOwner(client, name, shards, keys, bodies, client.callbackExecutor()::isCurrent, options);
+        return new PlannedShardOwner(
+                client, name, shards, keys, loads, bodies, client.callbackExecutor()::isCurrent, options);
     }
 
-    private Bytes note(int weight, Duration returnGrace) {
-        return Member.note(client.ownerName().utf8(), weight, returnGrace);
+    private Bytes note() {
+        int weight = isHandingOver || isWatchRefused ? 0 : options.weight();
+        return Member.note(
+                client.ownerName().utf8(), shards, weight, options.returnGrace(), acknowledged, failures.declined());
+    }
+
+    /** Writes the note of this member if it has changed. */
+    private void announce() {
+        membership.update(note());
     }
 
     @Override
@@ -162,9 +183,11 @@ public final class PlannedShardOwner implements ShardOwner, Feed.Listener {
         if (!started) {
             return new State.Idle();
         }
-        return membership.ticket() != null
-                ? new State.Serving(forced)
-                : new State.Joining(membership.lastFailure().or(() -> Optional.ofNullable(lastFailure)));
+        if (membership.ticket() == null || isWatchRefused) {
+            return new State.Joining(membership.lastFailure().or(() -> Optional.ofNullable(lastFailure)));
+        }
+        SortedMap<Integer, Throwable> causes = failures.causes();
+        return causes.isEmpty() ? new State.Serving(forced) : new State.Degraded(forced, causes);
     }
 
     @Override
@@ -190,14 +213,14 @@ public final class PlannedShardOwner implements ShardOwner, Feed.Listener {
     public void onBatch(WatchBatch batch) {
         lastFailure = null;
         boolean changed = view.apply(batch);
-        if (misfit != null || isLeavingAll) {
+        if (isLeavingAll) {
             return;
         }
-        int planned = view.plan().map(Plan::shards).orElse(shards);
-        if (planned != shards) {
-            fail(planned);
-            return;
+        if (isWatchRefused) {
+            isWatchRefused = false;
+            announce();
         }
+        view.plan().ifPresent(plan -> checkFit(plan.shards()));
         if (!hasJoined) {
             hasJoined = true;
             membership.join();
@@ -213,19 +236,37 @@ public final class PlannedShardOwner implements ShardOwner, Feed.Listener {
     private void planChanged() {
         // An owner that leaves may join the others again with a new session, and then takes no shard.
         if (!isLeavingAll) {
+            acknowledgeNamesakes();
             followPlan();
             planner.changed();
         }
     }
 
-    private void fail(int planned) {
-        IllegalStateException cause = new IllegalStateException(printable("'" + name + "' has " + planned
-                + " shards, but this instance is configured with " + shards + "; configure all instances with "
-                + planned
-                + ", or stop them all and delete " + keys.plan()));
-        log.error("This instance serves no shards: {}", cause.getMessage());
-        misfit = cause;
-        leaveAll();
+    /** Shows later members with the same name that this one is alive, see {@link Succession}. */
+    private void acknowledgeNamesakes() {
+        String own = client.ownerName().utf8();
+        for (Member member : view.members()) {
+            if (self() != 0
+                    && member.joined() > Math.max(self(), acknowledged)
+                    && member.name().equals(own)) {
+                acknowledged = member.joined();
+                announce();
+            }
+        }
+    }
+
+    /** An instance with another number of shards serves none. It stays a member, so that it can succeed the others. */
+    private void checkFit(int planned) {
+        if (planned == shards) {
+            misfit = null;
+        } else if (misfit == null) {
+            IllegalStateException cause = new IllegalStateException(printable("'" + name + "' has " + planned
+                    + " shards, but this instance is configured with " + shards + "; configure it with " + planned
+                    + ", or stop all instances with " + planned + " to change the number"));
+            log.error("This instance serves no shards: {}", cause.getMessage());
+            misfit = cause;
+            served.values().forEach(this::leave);
+        }
     }
 
     /** Stands for the shards of this instance, and hands over all others. */
@@ -233,7 +274,7 @@ public final class PlannedShardOwner implements ShardOwner, Feed.Listener {
         mine().ifPresent(slot -> {
             for (int index : slot.owned()) {
                 served.computeIfAbsent(index, missing -> {
-                    ServedShard shard = new ServedShard(index, bodies, this::newElection);
+                    ServedShard shard = new ServedShard(index, context);
                     shard.start();
                     return shard;
                 });
@@ -244,7 +285,10 @@ public final class PlannedShardOwner implements ShardOwner, Feed.Listener {
 
     /** Returns what the plan gives to this instance; empty if it does not know the instance yet. */
     private Optional<Plan.Slot> mine() {
-        return view.plan().flatMap(plan -> plan.slotOf(self()));
+        Session current = session;
+        return current == null || current.state().isTerminal() || misfit != null
+                ? Optional.empty()
+                : view.plan().flatMap(plan -> plan.slotOf(self()));
     }
 
     /**
@@ -255,10 +299,8 @@ public final class PlannedShardOwner implements ShardOwner, Feed.Listener {
         mine().ifPresent(slot -> {
             Set<Integer> planned = new HashSet<>(slot.owned());
             served.forEach((index, shard) -> {
-                if (!planned.contains(index)
-                        && !shard.isLeaving()
-                        && (shard.owned().isEmpty() || view.isAwaited(index))) {
-                    leave(index, shard);
+                if (!planned.contains(index) && (shard.owned().isEmpty() || view.isAwaited(index))) {
+                    leave(shard);
                 }
             });
             if (closing && planned.isEmpty() && served.isEmpty()) {
@@ -268,10 +310,14 @@ public final class PlannedShardOwner implements ShardOwner, Feed.Listener {
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // Only tasks of the flow write it.
-    private void leave(int index, ServedShard shard) {
+    private void leave(ServedShard shard) {
+        if (shard.isLeaving()) {
+            return;
+        }
         shard.leave()
                 .whenComplete((done, failure) -> flow.execute(() -> {
-                    served.remove(index, shard);
+                    served.remove(shard.index(), shard);
+                    shard.left();
                     if (shard.wasForced()) {
                         forced++;
                     }
@@ -314,9 +360,11 @@ public final class PlannedShardOwner implements ShardOwner, Feed.Listener {
         }
         boolean othersTakeOver = feed.isConnected()
                 && options.returnGrace().isZero()
-                && view.members().stream().anyMatch(member -> member.joined() != self() && member.weight() > 0);
+                && view.members().stream()
+                        .anyMatch(member -> member.joined() != self() && member.weight() > 0 && member.fits(shards));
         if (othersTakeOver && !served.isEmpty()) {
-            membership.update(note(0, Duration.ZERO));
+            isHandingOver = true;
+            announce();
             closeTimer.set(options.closeGrace(), this::leaveAll);
         } else {
             leaveAll();
@@ -330,11 +378,9 @@ public final class PlannedShardOwner implements ShardOwner, Feed.Listener {
         isLeavingAll = true;
         planner.close();
         closeTimer.close();
-        served.forEach((index, shard) -> {
-            if (!shard.isLeaving()) {
-                leave(index, shard);
-            }
-        });
+        failures.close();
+        sessionWatch.close();
+        served.values().forEach(this::leave);
         CompletableFuture.allOf(served.values().stream().map(ServedShard::ended).toArray(CompletableFuture<?>[]::new))
                 .whenComplete((done, failure) -> bodiesEnded.complete(null));
         finishIfAllLeft();
@@ -379,9 +425,34 @@ public final class PlannedShardOwner implements ShardOwner, Feed.Listener {
 
     // ---- the connection
 
+    private boolean isConnected() {
+        Session current = session;
+        return current != null && current.state() == SessionState.CONNECTED;
+    }
+
+    /** Leaves all shards when the session ends. The plan, and even the number of shards, may change before the next. */
+    @Override
+    public void onSession(Session next) {
+        if (next == session || isLeavingAll) {
+            return;
+        }
+        session = next;
+        sessionWatch.close();
+        sessionWatch = next.onState(state -> {
+            if (state.isTerminal()) {
+                flow.execute(() -> served.values().forEach(this::leave));
+            }
+        });
+    }
+
     @Override
     public void onUnavailable(QuorateException cause) {
         lastFailure = cause;
+        if (hasJoined && isConnected()) {
+            // This member would not notice the shards that the plan gives it.
+            isWatchRefused = true;
+            announce();
+        }
     }
 
     @Override

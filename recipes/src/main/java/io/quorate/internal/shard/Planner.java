@@ -8,6 +8,7 @@ import io.quorate.SessionId;
 import io.quorate.internal.Client;
 import io.quorate.internal.Failures;
 import io.quorate.internal.LaneTimer;
+import io.quorate.shard.ShardOwner;
 import io.quorate.spi.Ticker;
 import io.quorate.spi.internal.EscapingLogger;
 import java.time.Duration;
@@ -21,6 +22,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
+import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -40,6 +43,15 @@ final class Planner {
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
+    /**
+     * After a join, the planner may move so many shards to members that have fewer shards of other services. The limit
+     * keeps planners with different views of those services from moving a shard back and forth.
+     */
+    private static final int SPREADS_PER_JOIN = 3;
+
+    /** The time after a join in which the plans of the other services change as well. */
+    private static final Duration SETTLING = Duration.ofMillis(500);
+
     private static final Logger log = EscapingLogger.of(Planner.class);
 
     private final Client client;
@@ -47,15 +59,24 @@ final class Planner {
     private final int shards;
     private final ShardKeys keys;
     private final ShardView view;
+    private final ShardLoads loads;
     private final LongSupplier self;
     private final Executor flow;
     private final LaneTimer timer;
     private final LaneTimer graceTimer;
+    private final LaneTimer settlingTimer;
     private final Ticker ticker;
 
     /** When members of the plan were first seen to be absent. */
     private final Map<Long, Long> absentSince = new HashMap<>();
 
+    /** Set while the plan has another number of shards and no member with that number is present. */
+    private @Nullable Vacancy vacancy;
+
+    private record Vacancy(long planRevision, long observer, long sinceNanos) {}
+
+    private int spreads;
+    private boolean isClosed;
     private boolean isCommitting;
     private boolean isMoving;
 
@@ -64,32 +85,49 @@ final class Planner {
      *
      * @param self returns the revision at which this member joined, 0 while it is no member
      */
-    Planner(Client client, String name, int shards, ShardKeys keys, ShardView view, LongSupplier self, Executor flow) {
+    Planner(
+            Client client,
+            String name,
+            int shards,
+            ShardKeys keys,
+            ShardView view,
+            ShardLoads loads,
+            LongSupplier self,
+            Executor flow) {
         this.client = client;
         this.name = name;
         this.shards = shards;
         this.keys = keys;
         this.view = view;
+        this.loads = loads;
         this.self = self;
         this.flow = flow;
         this.timer = new LaneTimer(client.delays(), flow);
         this.graceTimer = new LaneTimer(client.delays(), flow);
+        this.settlingTimer = new LaneTimer(client.delays(), flow);
         this.ticker = client.sessions().ticker();
     }
 
     /** Called when the plan or the members have changed. */
     void changed() {
+        if (isClosed) {
+            return;
+        }
+        if (!isCommitting) {
+            view.plan().ifPresent(plan -> loads.put(name, plan, view.members()));
+        }
         int before = 0;
-        for (Member member : view.members()) {
+        for (Member member : members()) {
             if (member.joined() == self.getAsLong()) {
-                if (before == 0) {
+                if (before == 0 && member.weight() > 0) {
                     look();
                 } else {
-                    timer.set(PATIENCE.multipliedBy(Math.min(before, MOST_PATIENT)), this::look);
+                    timer.set(PATIENCE.multipliedBy(Math.min(Math.max(1, before), MOST_PATIENT)), this::look);
                 }
                 return;
             }
-            before++;
+            // A member that leaves may have closed its other services, and no longer knows their loads.
+            before += member.weight() > 0 ? 1 : 0;
         }
     }
 
@@ -103,28 +141,108 @@ final class Planner {
     void close() {
         timer.close();
         graceTimer.close();
-        isCommitting = true;
+        settlingTimer.close();
+        loads.remove(name);
+        isClosed = true;
+    }
+
+    /** Returns the members that are configured with the same number of shards as this one. */
+    private List<Member> members() {
+        return view.members().stream().filter(member -> member.fits(shards)).toList();
     }
 
     private void look() {
-        if (isCommitting || self.getAsLong() == 0) {
+        if (isClosed || isCommitting || self.getAsLong() == 0 || !mayPlan()) {
             return;
         }
-        Optional<Entry> entry = view.planEntry();
-        if (view.plan().isEmpty() && entry.flatMap(Entry::optionalValue).isPresent()) {
-            // Only an operator can decide about a plan that this version does not understand.
-            return;
-        }
-        List<Member> members = view.members();
-        Plan before = view.plan().orElseGet(() -> actual(members));
+        List<Member> members = members();
+        Plan before = view.plan().filter(plan -> plan.shards() == shards).orElseGet(() -> actual(members));
         int moving = moving(before, members);
         isMoving = moving > 0;
-        Plan next = Balance.next(before, members, expired(before, members), Math.max(1, shards / 10) - moving);
-        if (view.plan().equals(Optional.of(next))) {
-            return;
+        int maxMoves = Math.max(1, shards / 10) - moving;
+        ToIntFunction<Member> loadElsewhere = loads.outside(name, members);
+        Plan next = Balance.next(before, members, expired(before, members), maxMoves, loadElsewhere);
+        int joined = next.slots().size() - before.slots().size();
+        if (joined > 0) {
+            spreads += joined * SPREADS_PER_JOIN;
+        } else if (spreads > 0 && maxMoves > 0 && next.equals(before)) {
+            next = Balance.spread(before, members, loadElsewhere);
+            spreads -= next.equals(before) ? 0 : 1;
         }
+        if (!view.plan().equals(Optional.of(next))) {
+            loads.put(name, next, members);
+            if (spreads > 0) {
+                settlingTimer.set(SETTLING, this::settled);
+            }
+            commit(next);
+        }
+    }
+
+    /** Looks at the other services for the last time, unless that moves another shard. */
+    private void settled() {
+        look();
+        if (!isCommitting && !isMoving) {
+            spreads = 0;
+        } else if (spreads > 0 && !isClosed) {
+            settlingTimer.set(SETTLING, this::settled);
+        }
+    }
+
+    /** Returns false while the stored plan, or the lack of one, is up to instances of another release. */
+    private boolean mayPlan() {
+        Plan plan = view.plan().orElse(null);
+        if (plan != null && view.members().stream().noneMatch(member -> member.fits(plan.shards()))) {
+            return isAbandoned(plan);
+        }
+        vacancy = null;
+        if (plan != null) {
+            return plan.shards() == shards;
+        }
+        boolean isUnreadable = view.planEntry().flatMap(Entry::optionalValue).isPresent();
+        return view.members().stream()
+                .noneMatch(member ->
+                        (isUnreadable && !member.isUnderstood()) || (!member.fits(shards) && ownsAny(member)));
+    }
+
+    private boolean ownsAny(Member member) {
+        return IntStream.range(0, ShardOwner.MAX_SHARDS).anyMatch(shard -> isOwnedBy(shard, member.session()));
+    }
+
+    /**
+     * Returns whether the members of a plan with another number of shards have had the time to return. After an outage
+     * or a restart, an instance with a wrong number may merely be the first one that is back.
+     */
+    private boolean isAbandoned(Plan plan) {
+        long revision = view.planEntry().orElseThrow().modRevision();
+        Vacancy seen = vacancy;
+        if (seen == null || seen.planRevision() != revision || seen.observer() != self.getAsLong()) {
+            seen = new Vacancy(revision, self.getAsLong(), ticker.nanos());
+            vacancy = seen;
+        }
+        long wait = client.sessions().sessionTimeout().toNanos();
+        for (Plan.Slot slot : plan.slots()) {
+            wait = Math.max(wait, graceNanos(slot, plan));
+        }
+        long left = wait - (ticker.nanos() - seen.sinceNanos());
+        if (left > 0) {
+            graceTimer.set(Duration.ofNanos(left), this::changed);
+            return false;
+        }
+        log.warn("No instance of '{}' with {} shards is left. The service now has {}", name, plan.shards(), shards);
+        return true;
+    }
+
+    /** Returns how long a slot is reserved: not at all if its instance has returned with another number of shards. */
+    private long graceNanos(Plan.Slot slot, Plan plan) {
+        boolean hasReturned = view.members().stream()
+                .anyMatch(member -> member.name().equals(slot.name()) && !member.fits(plan.shards()));
+        return hasReturned ? 0 : slot.returnGrace().toNanos();
+    }
+
+    private void commit(Plan next) {
         Bytes value = next.format();
-        Commit commit = entry.map(read -> Commit.builder().update(read, value))
+        Commit commit = view.planEntry()
+                .map(read -> Commit.builder().update(read, value))
                 .orElseGet(() -> Commit.builder().create(keys.plan(), value))
                 .build();
         isCommitting = true;
@@ -132,7 +250,7 @@ final class Planner {
                 .call(session -> session.commit(commit))
                 .whenComplete((result, failure) -> flow.execute(() -> {
                     isCommitting = false;
-                    if (failure == null || Failures.of(failure) instanceof CommitFailedException) {
+                    if (isClosed || failure == null || Failures.of(failure) instanceof CommitFailedException) {
                         // Another member was faster, or the next moves can follow.
                         changed();
                     } else {
@@ -157,7 +275,9 @@ final class Planner {
                     owned.add(shard);
                 }
             }
-            slots.add(new Plan.Slot(member.name(), member.joined(), member.returnGrace(), owned));
+            if (!owned.isEmpty()) {
+                slots.add(new Plan.Slot(member.name(), member.joined(), member.returnGrace(), owned, 0));
+            }
         }
         return new Plan(shards, slots);
     }
@@ -194,7 +314,7 @@ final class Planner {
             if (!present.contains(slot.member())) {
                 absent.add(slot.member());
                 long since = absentSince.computeIfAbsent(slot.member(), first -> now);
-                long left = slot.returnGrace().toNanos() - (now - since);
+                long left = graceNanos(slot, plan) - (now - since);
                 if (left <= 0) {
                     expired.add(slot.member());
                 } else {

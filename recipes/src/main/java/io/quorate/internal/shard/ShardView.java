@@ -69,8 +69,8 @@ final class ShardView {
                 plan = Plan.parse(value);
             } catch (IllegalArgumentException e) {
                 log.error(
-                        "The plan in {} cannot be read, so that no shard moves: {}. Update this program if a newer release has written the plan, or else"
-                                + " delete it",
+                        "The plan in {} cannot be read: {}. No shard moves while an instance of a newer release takes part."
+                                + " Afterwards the plan is rebuilt",
                         keys.plan(),
                         e.getMessage());
             }

@@ -194,7 +194,7 @@ enum RecipeBug {
             Source.SHARDS, "keys.owners(index), factory", "keys.owners(index).child(\"of-\" + self()), factory"),
     /** An owner keeps a shard that the plan gives to another member. */
     SHARD_IS_NOT_HANDED_OVER(
-            Source.SHARDS, "|| view.isAwaited(index))) { leave(index, shard); }", "|| view.isAwaited(index))) { }"),
+            Source.SHARDS, "|| view.isAwaited(index))) { leave(shard); }", "|| view.isAwaited(index))) { }"),
     /** Shards stay reserved for members that never return. */
     SHARDS_WAIT_FOR_THE_DEAD(Source.PLANNER, "expired.add(slot.member());", ""),
     /** A planner creates only one plan. */
@@ -202,10 +202,20 @@ enum RecipeBug {
     /** A member does not notice that it has become the planner. */
     NEW_PLANNER_IS_NOT_NOTICED(
             Source.SHARDS,
-            "if (!isLeavingAll) { followPlan(); planner.changed(); }",
-            "if (!isLeavingAll) { followPlan(); if (served.isEmpty()) { planner.changed(); } }"),
+            "followPlan(); planner.changed(); }",
+            "followPlan(); if (served.isEmpty()) { planner.changed(); } }"),
     /** A shard is given to a second member. */
     SHARD_IS_PLANNED_TWICE(Source.BALANCE, "slot.owned().forEach(assigned::set);", ""),
+    /** A process that restarts before its old session has ended counts as a further member. */
+    RESTARTED_MEMBER_IS_A_STRANGER(
+            Source.SUCCESSION,
+            "return byName.getOrDefault(name, List.of());",
+            "return byName.getOrDefault(name, List.of()).stream()"
+                    + ".filter(member -> withoutSlot.containsKey(member.joined())).toList();"),
+    /** A shard stays on the instance on which it fails. */
+    FAILING_SHARD_STAYS(Source.BALANCE, "handOnDeclined(); setTargets();", "setTargets();"),
+    /** The number of shards of an earlier release stays for ever. */
+    OLD_NUMBER_OF_SHARDS_STAYS(Source.PLANNER, "return isAbandoned(plan);", "return false;"),
 
     // ---- scheduled jobs
 
@@ -398,6 +408,7 @@ enum RecipeBug {
         static final String PEERS = "recipes/internal/discovery/Peers.java";
         static final String SHARDS = "recipes/internal/shard/PlannedShardOwner.java";
         static final String PLANNER = "recipes/internal/shard/Planner.java";
+        static final String SUCCESSION = "recipes/internal/shard/Succession.java";
         static final String BALANCE = "recipes/internal/shard/Balance.java";
         static final String TASK_STORE = "recipes/internal/queue/TaskStore.java";
         static final String TASK_TAKER = "recipes/internal/queue/TaskTaker.java";

@@ -1,5 +1,7 @@
 package io.quorate.embedded.sim.recipes;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Entry;
@@ -24,7 +26,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>N16: at any real time, at most one instance serves a shard under a proof. Each owner has its entry, unless the
  * operator has removed it, and got the shard in its turn. Tokens increase, and the writes under a shard's guard have
- * their order. After the faults, all shards are served and evenly distributed.
+ * their order.
+ *
+ * <p>After the faults, a working body serves each shard, unless the plan reserves it for a name that no instance has.
+ * The instances have shares by their weights. Releases differ in their weights, graces and numbers of shards, and in
+ * some schedules the bodies of one instance never work.
  */
 final class ShardWorkload implements Workload {
 
@@ -33,9 +39,14 @@ final class ShardWorkload implements Workload {
     private static final Key ROOT = Key.of("/shards").child(NAME);
     private static final Key PLAN = ROOT.child("plan");
 
+    /** Longer than any schedule. */
+    private static final Duration LONG_GRACE = Duration.ofHours(1);
+
     private final SimulatedEngine engine;
     private final boolean hasOperator;
     private final boolean hasOldPlanner;
+    private final boolean hasBrokenInstance;
+    private final boolean changesShards;
     private final Duration returnGrace;
     private final List<Part> parts = new ArrayList<>();
     private final List<Instance> instances = new ArrayList<>();
@@ -44,7 +55,12 @@ final class ShardWorkload implements Workload {
         this.engine = engine;
         this.hasOperator = engine.random().chance(0.25);
         this.hasOldPlanner = engine.random().chance(0.4);
-        this.returnGrace = Duration.ofMillis(engine.random().chance(0.5) ? 0 : 300);
+        this.hasBrokenInstance = engine.random().chance(0.15);
+        this.changesShards = engine.random().chance(0.3);
+        // An old plan or another number of shards may rightly wait for the whole grace.
+        boolean isPatient = !hasOldPlanner && !changesShards && engine.random().chance(0.6);
+        this.returnGrace =
+                isPatient ? LONG_GRACE : Duration.ofMillis(engine.random().chance(0.5) ? 0 : 300);
         for (int index = 0; index < SHARDS; index++) {
             parts.add(new Part(index));
         }
@@ -91,6 +107,13 @@ final class ShardWorkload implements Workload {
             }
         }
 
+        boolean isServed() {
+            return services.stream()
+                    .anyMatch(service -> service.client.isAlive()
+                            && !service.shard.shouldStop()
+                            && !truth.isTakenAway(service.shard.token()));
+        }
+
         private void begins(Service service) {
             long token = service.shard.token();
             last = service;
@@ -120,6 +143,9 @@ final class ShardWorkload implements Workload {
 
         CompletableFuture<?> begin() {
             client.trace(() -> "serves " + this);
+            if (isBroken(client) || client.userCode() == RecipeClient.UserCode.FAILS) {
+                throw new IllegalStateException("a body fails at once");
+            }
             part.services.add(this);
             var unused = shard.onStop(() -> client.later(client.random().chance(0.1) ? 1_500 : 20, this::end));
             if (client.random().chance(0.1)) {
@@ -130,6 +156,10 @@ final class ShardWorkload implements Workload {
         }
 
         private void end() {
+            client.whenNotHanging(this::endNow);
+        }
+
+        private void endNow() {
             part.services.remove(this);
             if (client.random().chance(0.1)) {
                 end.completeExceptionally(new IllegalStateException("a body fails"));
@@ -183,15 +213,28 @@ final class ShardWorkload implements Workload {
             this.client = client;
         }
 
+        int shards() {
+            return changesShards ? SHARDS - client.release() % 2 : SHARDS;
+        }
+
+        int weight() {
+            return 1 + client.release() % 3;
+        }
+
         void start() {
+            if (client.isClosing()) {
+                return;
+            }
             ShardOwner made = client.quorate()
                     .shardOwnerAsync(
                             NAME,
-                            SHARDS,
+                            shards(),
                             shard -> new Service(client, shard).begin(),
                             ShardOptions.builder()
-                                    .returnGrace(returnGrace)
+                                    .weight(weight())
+                                    .returnGrace(client.release() % 3 == 2 ? Duration.ZERO : returnGrace)
                                     .closeGrace(Duration.ofMillis(300))
+                                    .failurePause(Duration.ofMillis(200))
                                     .build());
             owner = made;
             made.start();
@@ -200,17 +243,25 @@ final class ShardWorkload implements Workload {
 
         private void restart() {
             ShardOwner old = owner;
-            if (engine.areFaultsOver() || old == null || !client.random().chance(0.5)) {
+            if (engine.areFaultsOver()
+                    || old == null
+                    || client.isClosing()
+                    || !client.random().chance(0.5)) {
                 return;
             }
             client.trace(() -> "leaves");
             owner = null;
-            CompletableFuture<?> unused = old.closeAsync().thenRun(() -> {
-                if (!client.isClosing()) {
-                    start();
-                }
-            });
+            CompletableFuture<?> unused = old.closeAsync().thenRun(this::start);
         }
+    }
+
+    private boolean isBroken(RecipeClient client) {
+        return hasBrokenInstance && client.instanceName().equals("c1");
+    }
+
+    @Override
+    public boolean knowsDeployments() {
+        return true;
     }
 
     @Override
@@ -219,10 +270,10 @@ final class ShardWorkload implements Workload {
         instances.add(instance);
         client.soon(instance::start);
         if (hasOldPlanner) {
-            client.repeat(1_000, () -> !engine.areFaultsOver(), () -> restoreOldPlan(client));
+            client.repeat(1_000, () -> !engine.areFaultsOver() && !client.isClosing(), () -> restoreOldPlan(client));
         }
         if (hasOperator) {
-            client.repeat(2_000, () -> !engine.areFaultsOver(), () -> operate(client));
+            client.repeat(2_000, () -> !engine.areFaultsOver() && !client.isClosing(), () -> operate(client));
         }
     }
 
@@ -261,31 +312,56 @@ final class ShardWorkload implements Workload {
 
     @Override
     public boolean hasProgressed() {
-        int served = 0;
-        int fewest = SHARDS;
-        int most = 0;
-        for (Instance instance : instances) {
-            ShardOwner owner = instance.owner;
-            if (owner == null) {
-                return false;
-            }
-            int size = owner.shards().size();
-            served += size;
-            fewest = Math.min(fewest, size);
-            most = Math.max(most, size);
+        List<String> plan = planText().lines().toList();
+        if (plan.size() < 2 || instances.stream().anyMatch(instance -> instance.owner == null)) {
+            return false;
         }
-        return served == SHARDS
-                && most - fewest <= 1
-                && instances.stream()
-                        .flatMap(instance -> instance.owner == null
-                                ? java.util.stream.Stream.<Shard>empty()
-                                : instance.owner.shards().stream())
-                        .noneMatch(shard -> parts.get(shard.index()).truth.isTakenAway(shard.token()));
+        int shards = Integer.parseInt(plan.get(1).substring("shards=".length()));
+        List<Instance> fitting = instances.stream()
+                .filter(instance -> instance.shards() == shards)
+                .toList();
+        if (fitting.size() == 1 && isBroken(fitting.get(0).client)) {
+            // Only the broken instance has this number of shards, until the deployment continues.
+            return true;
+        }
+        int served = (int) parts.stream().filter(Part::isServed).count();
+        if (fitting.isEmpty() || served != shards - reservedForAbsentNames(plan)) {
+            return false;
+        }
+        int weights = fitting.stream().mapToInt(Instance::weight).sum();
+        return fitting.stream().anyMatch(instance -> isBroken(instance.client))
+                || fitting.stream().allMatch(instance -> {
+                    int size = requireNonNull(instance.owner).shards().size();
+                    return Math.abs(size * weights - served * instance.weight()) < weights;
+                });
+    }
+
+    /** Counts the shards that rightly wait for the long grace. */
+    private int reservedForAbsentNames(List<String> plan) {
+        int reserved = 0;
+        for (String line : plan) {
+            String[] slot = line.substring(line.indexOf('=') + 1).split("\t", -1);
+            if (slot.length == 4
+                    && !slot[3].isEmpty()
+                    && Long.parseLong(slot[2]) == LONG_GRACE.toMillis()
+                    && instances.stream()
+                            .noneMatch(each -> each.client.instanceName().equals(slot[0]))) {
+                for (String range : slot[3].split(",", -1)) {
+                    String[] ends = range.split("-", -1);
+                    reserved += Integer.parseInt(ends[ends.length - 1]) - Integer.parseInt(ends[0]) + 1;
+                }
+            }
+        }
+        return reserved;
+    }
+
+    private String planText() {
+        Entry plan = engine.committed(PLAN);
+        return plan == null ? "" : plan.optionalValue().map(Bytes::utf8).orElse("");
     }
 
     @Override
     public String describe() {
-        Entry plan = engine.committed(PLAN);
         return "shards: "
                 + instances.stream()
                         .map(instance -> instance.client.name() + " "
@@ -294,9 +370,7 @@ final class ShardWorkload implements Workload {
                                         : instance.owner.state() + " " + instance.owner.shards()))
                         .toList()
                 + " with the plan "
-                + (plan == null
-                        ? "(none)"
-                        : plan.optionalValue().map(Bytes::utf8).orElse(""));
+                + planText();
     }
 
     /** Checks that writes under the guard of a shard were committed in the order of its owners. */

@@ -21,7 +21,6 @@ import io.quorate.shard.testing.ServiceLog.Service;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.testing.Fault;
-import io.quorate.testing.RecipeContract;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -32,7 +31,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -41,22 +39,7 @@ import org.junit.jupiter.api.Test;
  * <p>A backend's test module extends this class and supplies a fixture. Tests with bodies that block are skipped on a backend in
  * virtual time, where no thread could let time pass meanwhile.
  */
-public abstract class ShardContract extends RecipeContract {
-
-    private static final String NAME = "shop/carts";
-    private static final Key ROOT = Key.of("/shards/shop~/carts");
-    private static final int SHARDS = 12;
-    private static final ShardOptions OPTIONS = ShardOptions.builder().build();
-
-    /** Longer than any test takes. */
-    private static final Duration PATIENTLY = Duration.ofMinutes(5);
-
-    private final ServiceLog log = new ServiceLog();
-
-    @AfterEach
-    void noShardWasServedByTwoOwners() {
-        assertThat(log.violations()).isEmpty();
-    }
+public abstract class ShardContract extends ShardScenario {
 
     // ---- sharing
 
@@ -498,6 +481,8 @@ public abstract class ShardContract extends RecipeContract {
                 .isInstanceOf(InvalidKeyException.class);
         assertThatThrownBy(() -> client.watchShards("x/".repeat(28) + "x")).isInstanceOf(InvalidKeyException.class);
         assertThatThrownBy(() -> OPTIONS.toBuilder().weight(0).build()).hasMessageContaining("weight");
+        assertThatThrownBy(() -> OPTIONS.toBuilder().failurePause(Duration.ZERO).build())
+                .hasMessageContaining("failure pause");
         assertThatThrownBy(() -> OPTIONS.toBuilder().address("a\nb").build()).hasMessageContaining("address");
         assertThatThrownBy(() ->
                         OPTIONS.toBuilder().returnGrace(Duration.ofMillis(-1)).build())
@@ -553,70 +538,6 @@ public abstract class ShardContract extends RecipeContract {
         owner.close();
 
         assertThat(heldInTheEnd).containsExactly(true, true, true);
-    }
-
-    // ---- short forms
-
-    private ShardOwner started(String name) {
-        return started(open(name), name, OPTIONS);
-    }
-
-    private ShardOwner started(Quorate client, String name, ShardOptions options) {
-        return started(client, name, options, true);
-    }
-
-    private ShardOwner started(Quorate client, String name, ShardOptions options, boolean obeys) {
-        ShardOwner owner = client.shardOwnerAsync(NAME, SHARDS, log.body(name, obeys), options);
-        owner.start();
-        return owner;
-    }
-
-    /** Starts instances, and waits until the shards are shared by all. */
-    private Map<String, ShardOwner> startAll(String... names) {
-        Map<String, ShardOwner> owners = new HashMap<>();
-        for (String name : names) {
-            owners.put(name, started(name));
-        }
-        eventually(
-                () -> owners.keySet().stream()
-                                .noneMatch(name -> log.servedBy(name).isEmpty())
-                        && owners().size() == SHARDS
-                        && isBalanced(),
-                "the shards are shared");
-        return owners;
-    }
-
-    private boolean isBalanced() {
-        Map<String, Integer> sizes = new HashMap<>();
-        owners().values().forEach(name -> sizes.merge(name, 1, Integer::sum));
-        return sizes.values().stream().mapToInt(Integer::intValue).max().orElse(0)
-                        - sizes.values().stream()
-                                .mapToInt(Integer::intValue)
-                                .min()
-                                .orElse(0)
-                <= 1;
-    }
-
-    private void serves(String name, int shards) {
-        eventually(() -> log.servedBy(name).size() == shards, name + " serves " + shards + " shards");
-    }
-
-    /** Returns which instance serves which shard. */
-    private Map<Integer, String> owners() {
-        Map<Integer, String> owners = new HashMap<>();
-        for (Service service : log.all()) {
-            if (!service.hasEnded() && service.shard().isHeld()) {
-                owners.put(service.shard().index(), service.instance());
-            }
-        }
-        return owners;
-    }
-
-    /** Returns the bodies that were asked to stop and still run. */
-    private List<Service> stopped() {
-        return log.all().stream()
-                .filter(service -> service.isStopped() && !service.hasEnded())
-                .toList();
     }
 
     private static boolean isComplete(Watcher<ShardMap> map) {

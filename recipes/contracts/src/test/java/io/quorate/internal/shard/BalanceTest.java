@@ -25,7 +25,7 @@ class BalanceTest {
 
     private Member member(String name, int weight) {
         long joined = ++lastJoined;
-        return new Member(joined, new SessionId(joined), name, weight, Duration.ZERO);
+        return new Member(joined, new SessionId(joined), name, 0, weight, Duration.ZERO, Long.MAX_VALUE, Set.of());
     }
 
     private List<Member> members(int count) {
@@ -34,8 +34,12 @@ class BalanceTest {
                 .collect(Collectors.toCollection(ArrayList::new));
     }
 
+    private static Plan next(Plan before, List<Member> present, Set<Long> expired, int maxMoves) {
+        return Balance.next(before, present, expired, maxMoves, member -> 0);
+    }
+
     private static Plan planned(int shards, List<Member> members) {
-        return Balance.next(new Plan(shards, List.of()), members, Set.of(), ALL);
+        return next(new Plan(shards, List.of()), members, Set.of(), ALL);
     }
 
     private static Map<Integer, Long> owners(Plan plan) {
@@ -65,7 +69,7 @@ class BalanceTest {
         Plan before = planned(1024, members);
         members.add(member("new", 1));
 
-        Plan after = Balance.next(before, members, Set.of(), ALL);
+        Plan after = next(before, members, Set.of(), ALL);
 
         assertThat(moved(before, after)).isEqualTo(24);
         assertThat(sizes(after)).containsOnly(24, 25);
@@ -77,7 +81,7 @@ class BalanceTest {
         Plan before = planned(1024, members);
         Member leaver = members.remove(7);
 
-        Plan after = Balance.next(before, members, Set.of(leaver.joined()), ALL);
+        Plan after = next(before, members, Set.of(leaver.joined()), ALL);
 
         assertThat(moved(before, after))
                 .isEqualTo(before.slotOf(leaver.joined()).orElseThrow().owned().size());
@@ -91,10 +95,10 @@ class BalanceTest {
         Plan plan = before;
         for (int i = 0; i < members.size(); i++) {
             String name = members.remove(0).name();
-            plan = Balance.next(plan, members, Set.of(), ALL);
+            plan = next(plan, members, Set.of(), ALL);
             assertThat(owners(plan)).isEqualTo(owners(before));
             members.add(member(name, 1));
-            plan = Balance.next(plan, members, Set.of(), ALL);
+            plan = next(plan, members, Set.of(), ALL);
             for (Plan.Slot slot : plan.slots()) {
                 assertThat(slot.owned())
                         .isEqualTo(before.slots().stream()
@@ -114,7 +118,7 @@ class BalanceTest {
         Member absent = members.remove(0);
         Member leaver = members.remove(0);
 
-        Plan after = Balance.next(before, members, Set.of(leaver.joined()), ALL);
+        Plan after = next(before, members, Set.of(leaver.joined()), ALL);
 
         assertThat(after.slotOf(absent.joined()).orElseThrow().owned()).hasSize(30);
         assertThat(after.slotOf(members.get(0).joined()).orElseThrow().owned()).hasSize(60);
@@ -127,9 +131,9 @@ class BalanceTest {
         members.add(member("new", 1));
 
         int steps = 0;
-        for (Plan next = Balance.next(plan, members, Set.of(), 10);
+        for (Plan next = next(plan, members, Set.of(), 10);
                 !next.equals(plan);
-                next = Balance.next(plan, members, Set.of(), 10)) {
+                next = next(plan, members, Set.of(), 10)) {
             assertThat(moved(plan, next)).isLessThanOrEqualTo(10);
             plan = next;
             steps++;
@@ -137,7 +141,7 @@ class BalanceTest {
         assertThat(steps).isEqualTo(4);
         assertThat(sizes(plan)).containsOnly(33, 34);
 
-        assertThat(sizes(Balance.next(plan, members.subList(0, 1), Set.of(2L, 3L), 0)))
+        assertThat(sizes(next(plan, members.subList(0, 1), Set.of(2L, 3L), 0)))
                 .as("shards without an owner")
                 .containsExactly(100);
     }
@@ -167,7 +171,7 @@ class BalanceTest {
                 } else {
                     members.add(member("n" + random.nextInt(1000), 1));
                 }
-                Plan next = Balance.next(plan, members, gone, ALL);
+                Plan next = next(plan, members, gone, ALL);
                 List<Integer> sizes = sizes(next);
                 assertThat(owners(next)).hasSize(shards);
                 assertThat(sizes)
@@ -180,11 +184,66 @@ class BalanceTest {
                         .sum();
                 int newcomer = gone.isEmpty() ? sizes.get(sizes.size() - 1) : 0;
                 assertThat(moved(plan, next)).isEqualTo(orphans + newcomer);
-                assertThat(Balance.next(next, members, Set.of(), ALL)).isEqualTo(next);
+                assertThat(next(next, members, Set.of(), ALL)).isEqualTo(next);
                 assertThat(Plan.parse(next.format())).isEqualTo(next);
                 plan = next;
             }
         }
+    }
+
+    @Test
+    void declinedShardsSettleAndNoneIsLost() {
+        Random random = new Random(11);
+        for (int round = 0; round < 2_000; round++) {
+            int shards = 1 + random.nextInt(12);
+            List<Member> members = members(1 + random.nextInt(5));
+            Plan before = planned(shards, members);
+            members.replaceAll(member -> declining(
+                    member,
+                    random.nextInt(3),
+                    random.ints(random.nextInt(4), 0, shards).boxed().collect(Collectors.toSet())));
+
+            Plan after = next(before, members, Set.of(), ALL);
+
+            assertThat(owners(after)).hasSize(shards);
+            assertThat(next(after, members, Set.of(), ALL)).isEqualTo(after);
+            if (members.stream()
+                    .anyMatch(member -> member.weight() > 0 && member.declined().isEmpty())) {
+                assertThat(members)
+                        .allMatch(member -> after.slotOf(member.joined()).orElseThrow().owned().stream()
+                                .noneMatch(shard -> member.weight() == 0
+                                        || member.declined().contains(shard)));
+            }
+        }
+    }
+
+    @Test
+    void shardThatThreeDeclineMovesOnlyToAHealthyMember() {
+        List<Member> members = members(4);
+        Plan before = planned(4, members);
+        for (int i = 0; i < 4; i++) {
+            members.set(i, declining(members.get(i), 1, i < 3 ? Set.of(0) : Set.of(1)));
+        }
+        assertThat(owners(next(before, members, Set.of(), ALL)).get(0))
+                .isEqualTo(members.get(0).joined());
+
+        members.set(3, declining(members.get(3), 1, Set.of()));
+        assertThat(owners(next(before, members, Set.of(), ALL)).get(0))
+                .isEqualTo(members.get(3).joined());
+    }
+
+    @Test
+    void declinedShardStaysReservedForAnAbsentMember() {
+        List<Member> members = members(3);
+        Plan before = planned(3, members);
+        Member absent = members.remove(0);
+        members.set(0, declining(members.get(0), 1, Set.of(0)));
+
+        assertThat(owners(next(before, members, Set.of(), ALL)).get(0)).isEqualTo(absent.joined());
+    }
+
+    private static Member declining(Member member, int weight, Set<Integer> declined) {
+        return new Member(member.joined(), member.session(), member.name(), 0, weight, Duration.ZERO, 0, declined);
     }
 
     @Test

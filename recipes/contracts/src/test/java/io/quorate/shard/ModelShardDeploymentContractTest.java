@@ -1,0 +1,25 @@
+package io.quorate.shard;
+
+import io.quorate.shard.testing.ShardDeploymentContract;
+import io.quorate.spi.testing.BackendFixture;
+import io.quorate.spi.testing.ModelFixture;
+import java.time.Duration;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The contract on the model backend, each test in several worlds whose random delays differ. */
+@ParameterizedClass
+@ValueSource(longs = {4, 7})
+final class ModelShardDeploymentContractTest extends ShardDeploymentContract {
+
+    private final long seed;
+
+    ModelShardDeploymentContractTest(long seed) {
+        this.seed = seed;
+    }
+
+    @Override
+    public BackendFixture newFixture() {
+        return new ModelFixture(seed, Duration.ofMillis(seed % 4 * 3));
+    }
+}
