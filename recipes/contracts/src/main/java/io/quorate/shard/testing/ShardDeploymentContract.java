@@ -48,31 +48,31 @@ public abstract class ShardDeploymentContract extends ShardScenario {
 
     @Test
     void quickRestartGetsItsOwnShardsBack() {
-        restartQuickly(WITH_GRACE, 1);
+        restartQuickly("c", WITH_GRACE, 1);
     }
 
     @Test
     void quickRestartWithoutGraceMovesNothing() {
         assumeVirtualTime();
-        restartQuickly(OPTIONS, 1);
+        restartQuickly("c", OPTIONS, 1);
     }
 
     @Test
     void burstOfCrashesMovesNothing() {
         assumeVirtualTime();
-        restartQuickly(WITH_GRACE, 5);
+        restartQuickly("a", WITH_GRACE, 5);
     }
 
-    private void restartQuickly(ShardOptions options, int times) {
+    private void restartQuickly(String name, ShardOptions options, int times) {
         fixture().require(Fault.HANG);
         startThree(options);
-        List<Integer> own = log.servedBy("a");
+        List<Integer> own = log.servedBy(name);
         int runs = log.all().size();
 
-        String last = "a";
+        String last = name;
         for (int i = 1; i <= times; i++) {
             kill(last);
-            last = "a#" + i;
+            last = name + "#" + i;
             joined(launch(last, SHARDS, options));
         }
 

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.AccessDeniedException;
+import io.quorate.BackendUnavailableException;
 import io.quorate.Quorate;
 import io.quorate.QuorateException;
 import io.quorate.shard.Shard;
@@ -102,6 +103,21 @@ public abstract class ShardFailureContract extends ShardScenario {
             pass(Duration.ofMinutes(3));
             assertThat(a.state()).isEqualTo(new State.Serving(0));
         }
+    }
+
+    @Test
+    void exceptionAfterTheStopSignalIsNoFailure() {
+        assumeVirtualTime();
+        ShardOwner a = started(open("a"), "a", OPTIONS, false);
+        serves("a", SHARDS);
+        Service run = latest(7);
+
+        run.shard().stepDown();
+        eventually(run::isStopped, "the body is asked to stop");
+        run.fail(new IllegalStateException("the connection was closed"));
+
+        eventually(() -> !latest(7).hasEnded(), "it starts again");
+        assertThat(a.state()).isEqualTo(new State.Serving(0));
     }
 
     @Test
@@ -253,6 +269,27 @@ public abstract class ShardFailureContract extends ShardScenario {
         isRefused.set(false);
 
         serves("a", SHARDS);
+    }
+
+    @Test
+    void claimThatFailsWithoutAConnectionIsNoRefusal() {
+        assumeVirtualTime();
+        AtomicBoolean isRefused = new AtomicBoolean();
+        Quorate client = openRefusing(
+                "a",
+                (method, key) -> isRefused.get() && method.equals("enqueueAll"),
+                new BackendUnavailableException("the backend is unreachable", null));
+        ShardOwner a = started(client, "a", OPTIONS);
+        serves("a", SHARDS);
+
+        isRefused.set(true);
+        latest(7).end();
+        pass(Duration.ofMillis(50));
+        fixture().cut(unalteredSession(client));
+        pass(Duration.ofSeconds(2));
+
+        assertThat(a.state()).isEqualTo(new State.Serving(0));
+        fixture().restore(unalteredSession(client));
     }
 
     @Test
