@@ -41,6 +41,7 @@ final class BreakerWorkload implements Workload {
         this.serviceIsReliable = engine.random().chance(0.4);
         this.config = CircuitBreakerOptions.builder()
                 .minimumVotingInstances(serviceIsReliable ? 2 : 0)
+                .failureRatio(serviceIsReliable ? 0.01 : 0.5)
                 .requestVolumeThreshold(10)
                 .openCircuitDuration(Duration.ofMillis(engine.random().between(30, 300)))
                 .sleepWindow(Duration.ofMillis(engine.random().between(30, 200)))
@@ -174,6 +175,14 @@ final class BreakerWorkload implements Workload {
         Instance instance = new Instance(client);
         instances.add(instance);
         instance.callLater();
+        if (instance.isBroken()) {
+            // A failing health check restarts the process, some time after it has published its calls.
+            engine.after(engine.random().between(1_000_000, 2_000_000), () -> {
+                if (instance.isBroken()) {
+                    client.kill();
+                }
+            });
+        }
     }
 
     @Override

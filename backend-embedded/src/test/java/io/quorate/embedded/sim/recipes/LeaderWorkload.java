@@ -30,9 +30,6 @@ final class LeaderWorkload implements Workload {
 
     private static final String NAME = "billing";
 
-    /** About a second, which is more than three times the longest grace. */
-    private static final int STEPS_TO_HAND_OVER = 40;
-
     private final SimulatedEngine engine;
     private final List<Candidate> candidates = new ArrayList<>();
     private final QueueTruth truth;
@@ -78,14 +75,15 @@ final class LeaderWorkload implements Workload {
                 latch = made;
                 made.start();
             } else {
-                Body working = new Body(client);
+                int graceMillis = client.release() % 2 == 0 && client.random().chance(0.5) ? 300 : 50;
+                Body working = new Body(client, graceMillis);
                 LeaderElection made = client.quorate()
                         .leaderElectionAsync(
                                 NAME,
                                 working::lead,
                                 LeaderElectionOptions.builder()
                                         .suspensionPolicy(policy)
-                                        .closeGrace(Duration.ofMillis(client.release() % 2 == 0 ? 300 : 100))
+                                        .closeGrace(Duration.ofMillis(graceMillis))
                                         .retryDelay(shortest)
                                         .maxRetryDelay(longest)
                                         .build());
@@ -133,10 +131,12 @@ final class LeaderWorkload implements Workload {
     /** A body that works for some time, and usually stops on request. */
     private final class Body {
         private final RecipeClient client;
+        private final int graceMillis;
         private @Nullable Leadership working;
 
-        Body(RecipeClient client) {
+        Body(RecipeClient client, int graceMillis) {
             this.client = client;
+            this.graceMillis = graceMillis;
         }
 
         CompletableFuture<?> lead(Leadership leadership) {
@@ -149,13 +149,16 @@ final class LeaderWorkload implements Workload {
             client.trace(() -> "works under term " + leadership.term());
             working = leadership;
             CompletableFuture<@Nullable Void> end = new CompletableFuture<>();
+            // A step takes 25 ms on average, so the steps take more than twice the grace, plus 250 ms.
+            var unusedCheck = leadership.onStop(() -> expectEnd(leadership, graceMillis / 10 + 10));
+            if (client.random().chance(0.2)) {
+                client.later(50, leadership::stepDown);
+                client.later(1_500, () -> end(end));
+                return end;
+            }
             client.later(900, () -> end(end));
             Subscription unused =
                     leadership.onStop(() -> client.later(client.random().chance(0.3) ? 1_500 : 30, () -> end(end)));
-            var unusedCheck = leadership.onStop(() -> expectEnd(leadership, STEPS_TO_HAND_OVER));
-            if (client.random().chance(0.3)) {
-                client.later(300, leadership::stepDown);
-            }
             return end;
         }
 
