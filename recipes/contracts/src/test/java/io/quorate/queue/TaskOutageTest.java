@@ -8,6 +8,8 @@ import io.quorate.Key;
 import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
 import io.quorate.Subscription;
+import io.quorate.discovery.Endpoint;
+import io.quorate.discovery.RegistrationOptions;
 import io.quorate.lease.Lease;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
@@ -274,6 +276,99 @@ final class TaskOutageTest extends RecipeContract {
         await(await(after.takeAsync()).doneAsync());
 
         assertThat(await(after.viewAsync()).setAside()).hasSize(1);
+    }
+
+    @Test
+    void healthyConsumerGetsTheTasksOfABrokenOne() {
+        TaskQueue queue = open("producer").taskQueue(NAME);
+        List<TaskLease> done = new ArrayList<>();
+        work(open("broken").taskQueue(NAME), TaskLease::close);
+        work(open("healthy").taskQueue(NAME), task -> task.doneAsync().thenRun(() -> done.add(task)));
+
+        for (int i = 1; i <= 10; i++) {
+            put(queue, 1);
+            time().advance(Duration.ofSeconds(4));
+            assertThat(done).hasSize(i);
+        }
+    }
+
+    @Test
+    void taskThatCrashesItsConsumersIsSetAside() {
+        Quorate crashing = open("a");
+        TaskQueue queue = open("b")
+                .taskQueue(NAME, TaskQueueOptions.builder().maxDeliveries(1).build());
+        put(queue, 1);
+        await(crashing.taskQueue(NAME).takeAsync());
+
+        fixture().expire(session(crashing));
+
+        assertThat(take(queue, Duration.ofSeconds(1))).isEmpty();
+        assertThat(await(queue.viewAsync()).setAside()).hasSize(1);
+    }
+
+    @Test
+    void taskThatIsPutBackCountsItsFailuresFromZero() {
+        TaskQueue queue = open("a")
+                .taskQueue(NAME, TaskQueueOptions.builder().maxDeliveries(1).build());
+        put(queue, 1);
+        await(await(queue.takeAsync()).releaseAsync());
+        await(await(queue.takeAsync()).closeAsync());
+
+        await(queue.putBackAsync(await(queue.viewAsync()).setAside().get(0)));
+        await(await(queue.takeAsync()).closeAsync());
+
+        assertThat(await(queue.viewAsync()).setAside()).hasSize(1);
+    }
+
+    @Test
+    void tasksOfTheLostSessionKeepTheirPlace() {
+        Quorate client = open("a");
+        TaskQueue queue = client.taskQueue(NAME);
+        put(queue, 10);
+        TaskLease lost = await(queue.takeAsync());
+
+        fixture().expire(session(client));
+        eventually(() -> !lost.isHeld(), "the task is lost");
+
+        assertThat(await(queue.takeAsync()).payload().utf8()).isEqualTo("0");
+    }
+
+    @Test
+    void evictedConsumerNeitherFinishesNorTakesATask() {
+        Quorate client = open("a", Duration.ofSeconds(10));
+        TaskQueue queue = client.taskQueue(NAME);
+        put(queue, 10);
+        TaskLease task = await(queue.takeAsync());
+        Session unaware = session(client);
+        fixture().cut(unaware);
+        fixture().deleteRaw(task.guard().key());
+
+        CompletableFuture<Void> done = task.doneAsync();
+        CompletableFuture<TaskLease> next = queue.takeAsync();
+        fixture().restore(unaware);
+
+        assertThatThrownBy(() -> await(done)).isInstanceOf(OwnershipLostException.class);
+        assertThat(await(next).payload().utf8()).isEqualTo("0");
+        assertThat(await(queue.viewAsync()).waiting()).allMatch(waiting -> waiting.deliveries() == 0);
+    }
+
+    @Test
+    void closingClientKeepsItsTaskWhileOtherRecipesEnd() {
+        Quorate client = open("a");
+        TaskQueue queue = client.taskQueue(NAME);
+        put(queue, 1);
+        TaskLease task = await(queue.takeAsync());
+        client.registerService(
+                "shop",
+                new Endpoint("localhost", 1),
+                RegistrationOptions.builder().build());
+        time().advance(Duration.ofSeconds(1));
+
+        CompletableFuture<Void> closed = client.closeAsync();
+        time().advance(Duration.ofSeconds(1));
+
+        await(task.doneAsync());
+        await(closed);
     }
 
     @Test

@@ -19,9 +19,10 @@ import java.util.stream.Stream;
  * <p>Whether a task is free follows from the latest state alone, so it does not matter which states the watch has skipped. The delay of a failed
  * task runs on this client's clock, from the moment when it first saw the task.
  *
- * <p>Every consumer takes the oldest free task whose delay is over. To avoid races, each task comes first to one consumer, which follows from
- * the number of its slot. The others wait a few milliseconds longer, each in its turn, in case the first one is busy or paused. This only saves
- * requests: a commit decides which consumer gets a task.
+ * <p>Every consumer takes the oldest free task whose delay is over. To avoid races, each task comes first to one
+ * consumer. That consumer follows from the number of the task's slot and changes with each delivery, so that a broken
+ * consumer does not get the same task again and again. The others wait a few milliseconds longer, one after the other,
+ * in case the first one is busy or paused. This only saves requests: a commit decides which consumer gets a task.
  */
 final class TaskBoard {
 
@@ -88,7 +89,8 @@ final class TaskBoard {
         return free().filter(seen -> nowNanos - seen.readyNanos() >= 0)
                 .sorted(Comparator.comparing(Seen::task, StoredTask.OLDEST_FIRST))
                 .takeWhile(seen -> Math.min(nowNanos - seen.readyNanos(), nowNanos - contendedNanos)
-                        >= patienceNanos(Math.floorMod(seen.task().slot() - own, count)))
+                        >= patienceNanos(
+                                Math.floorMod(seen.task().slot() + seen.task().deliveries() - own, count)))
                 .map(Seen::task)
                 .toList();
     }

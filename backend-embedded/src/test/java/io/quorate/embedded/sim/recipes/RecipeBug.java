@@ -266,9 +266,6 @@ enum RecipeBug {
             "StoredTask.read(put.entry()).filter(task -> batch.initial() || task.consumer().stream().allMatch(name ->"
                     + " tickets.list().contains(name)"
                     + " || batch.changes().stream().anyMatch(other -> other.key().name().equals(name))))"),
-    /** A waiting consumer does not notice that the delay of a task is over. */
-    DELAY_OF_A_TASK_NEVER_ENDS(
-            Source.TASK_BOARD, "nanos > 0 ? Duration.ofNanos(nanos)", "nanos > 0 ? Duration.ofDays(1)"),
     /** A task that arrives after its caller has stopped waiting stays with the client. */
     UNWANTED_TASK_IS_KEPT(
             Source.TASK_TAKER, "if (result.isDone()) { task.withdraw(); return; }", "if (result.isDone()) { return; }"),

@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -59,6 +60,7 @@ final class TaskQueueWorkload implements Workload {
     /** The tasks that a consumer has completed without a result, or has tried to. */
     private final Set<Integer> withoutResult = new HashSet<>();
 
+    private boolean isLastVisitAhead;
     private int puts;
     private long checkedIndex;
 
@@ -111,7 +113,7 @@ final class TaskQueueWorkload implements Workload {
             }
             boolean isSlow = !engine.areFaultsOver() && instance.client.random().chance(0.2);
             RecipeClient client = instance.client;
-            if (hasVisitors && !instance.equals(worker) && !engine.areFaultsOver()) {
+            if (instance.isVisitor()) {
                 if (client.random().chance(0.5)) {
                     client.close();
                 }
@@ -165,15 +167,19 @@ final class TaskQueueWorkload implements Workload {
             this.queue = client.quorate().taskQueue(NAME, options(client.release()));
         }
 
+        boolean isVisitor() {
+            return hasVisitors && !equals(worker);
+        }
+
         void takeLater() {
-            if (!client.isClosing()) {
+            if (!client.isClosing() && !isVisitor()) {
                 client.later(100, this::take);
             }
         }
 
         private void take() {
             CompletableFuture<TaskLease> next = queue.takeAsync();
-            if (!engine.areFaultsOver() && client.random().chance(0.2)) {
+            if (isVisitor() || (!engine.areFaultsOver() && client.random().chance(0.2))) {
                 client.later(300, () -> next.cancel(false));
             }
             next.whenComplete((lease, failure) -> {
@@ -187,16 +193,9 @@ final class TaskQueueWorkload implements Workload {
 
         /** Takes a task that the worker may not have seen yet. */
         void visit() {
-            if (!engine.areFaultsOver() && !client.isClosing()) {
+            if (!client.isClosing()) {
                 put();
                 take();
-            }
-        }
-
-        /** A request would bring the watch of the worker up to date. */
-        void putBackAfterTheFaults() {
-            if (engine.areFaultsOver()) {
-                putBack();
             }
         }
 
@@ -242,7 +241,7 @@ final class TaskQueueWorkload implements Workload {
         } else if (!hasWorker()) {
             worker = instance;
             client.soon(instance::take);
-            client.repeat(1_000, () -> !client.isClosing(), instance::putBackAfterTheFaults);
+            // It sends no other requests, because each would bring its watch up to date.
             return;
         } else if (!engine.areFaultsOver()) {
             client.later(1_000, instance::visit);
@@ -268,6 +267,27 @@ final class TaskQueueWorkload implements Workload {
             worker = next;
             next.takeLater();
         }
+        if (hasVisitors) {
+            isLastVisitAhead = true;
+            engine.after(engine.random().between(1, 2_000_000), this::visitUnseen);
+        }
+    }
+
+    /**
+     * A later visitor would make the worker notice what it has missed. So the last one comes while the watch of the
+     * worker skips states.
+     */
+    private void visitUnseen() {
+        RecipeClient late = Objects.requireNonNull(worker).client;
+        late.skipStates(true);
+        instances.stream()
+                .filter(instance -> instance.isVisitor() && instance.client.isAlive())
+                .limit(1)
+                .forEach(visitor -> visitor.client.later(1, visitor::visit));
+        engine.after(1_500_000, () -> {
+            late.skipStates(false);
+            isLastVisitAhead = false;
+        });
     }
 
     @Override
@@ -356,7 +376,7 @@ final class TaskQueueWorkload implements Workload {
 
     @Override
     public boolean hasProgressed() {
-        return numbersAt(engine.committedIndex()).isEmpty();
+        return !isLastVisitAhead && numbersAt(engine.committedIndex()).isEmpty();
     }
 
     @Override
