@@ -87,8 +87,8 @@ final class PlantedRecipeBugsTest {
         /** The leadership is given up before the body has ended. */
         HANDS_OVER_BEFORE_THE_BODY_ENDED(
                 ELECTION,
-                "stop(run); run.closeGrace = client.after(options.closeGrace()",
-                "stop(run); run.term.release(); run.closeGrace = client.after(options.closeGrace()"),
+                "stop(run); run.closeGrace = client.after(grace,",
+                "stop(run); run.term.release(); run.closeGrace = client.after(grace,"),
         /** A body that has ended keeps the leadership. */
         BODY_THAT_ENDED_KEEPS_LEADING(
                 ELECTION,

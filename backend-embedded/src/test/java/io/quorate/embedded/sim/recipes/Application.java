@@ -46,7 +46,7 @@ final class Application {
         this.engine = engine;
         this.workloads = workloads;
         this.random = new SimRandom(SimRandom.mix(~seed));
-        if (random.chance(FAULTY_RUNS) && workloads.stream().allMatch(Workload::knowsDeployments)) {
+        if (random.chance(FAULTY_RUNS)) {
             for (ApplicationFault fault : ApplicationFault.values()) {
                 if (random.chance(0.4)) {
                     chosen.add(fault);

@@ -284,11 +284,6 @@ final class BarrierWorkload implements Workload {
     }
 
     @Override
-    public boolean knowsDeployments() {
-        return true;
-    }
-
-    @Override
     public void check() {
         instances.forEach(Instance::noteSession);
         readRounds();

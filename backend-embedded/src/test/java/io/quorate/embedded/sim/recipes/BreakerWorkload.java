@@ -163,11 +163,6 @@ final class BreakerWorkload implements Workload {
     }
 
     @Override
-    public boolean knowsDeployments() {
-        return true;
-    }
-
-    @Override
     public void join(RecipeClient client) {
         if (firstInstance == null) {
             firstInstance = client.instanceName();

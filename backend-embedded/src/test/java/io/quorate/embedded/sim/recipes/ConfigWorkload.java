@@ -179,11 +179,6 @@ final class ConfigWorkload implements Workload {
     }
 
     @Override
-    public boolean knowsDeployments() {
-        return true;
-    }
-
-    @Override
     public void join(RecipeClient client) {
         Watching watching = new Watching(client);
         all.add(watching);

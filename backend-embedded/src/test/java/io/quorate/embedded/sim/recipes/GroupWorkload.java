@@ -121,11 +121,6 @@ final class GroupWorkload implements Workload {
     }
 
     @Override
-    public boolean knowsDeployments() {
-        return true;
-    }
-
-    @Override
     public void join(RecipeClient client) {
         Instance instance = new Instance(client);
         instances.add(instance);

@@ -91,11 +91,6 @@ final class JobWorkload implements Workload {
         }
     }
 
-    @Override
-    public boolean knowsDeployments() {
-        return true;
-    }
-
     private Instant trueTime() {
         return BEGINNING.plusMillis(engine.now() / 1_000);
     }

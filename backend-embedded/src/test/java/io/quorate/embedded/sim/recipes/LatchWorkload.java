@@ -100,11 +100,6 @@ final class LatchWorkload implements Workload {
     }
 
     @Override
-    public boolean knowsDeployments() {
-        return true;
-    }
-
-    @Override
     public void check() {
         instances.removeIf(instance -> !instance.client.isAlive());
     }

@@ -191,11 +191,6 @@ final class LeaderWorkload implements Workload {
     }
 
     @Override
-    public boolean knowsDeployments() {
-        return true;
-    }
-
-    @Override
     public void join(RecipeClient client) {
         Candidate candidate = new Candidate(client);
         candidates.add(candidate);

@@ -115,11 +115,6 @@ final class LockWorkload implements Workload {
     // ---- clients
 
     @Override
-    public boolean knowsDeployments() {
-        return true;
-    }
-
-    @Override
     public void join(RecipeClient client) {
         for (int i = 0; i < usersOfAClient; i++) {
             LockUser user = new LockUser(this, engine, client, kind.newClaim(client, newOptions(client)));

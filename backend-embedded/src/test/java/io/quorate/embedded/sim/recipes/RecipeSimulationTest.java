@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.testing.Seeds;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,6 +49,17 @@ class RecipeSimulationTest {
             })
     void seedThatOnceFailedPasses(long seed) {
         assertThat(new RecipeRun(seed).run(RecipeRun.EVENTS).failure()).isNull();
+    }
+
+    @Test
+    void schedulesInjectEachApplicationFault() {
+        Set<ApplicationFault> missing = EnumSet.allOf(ApplicationFault.class);
+        for (long seed = 1; seed <= 40 && !missing.isEmpty(); seed++) {
+            RecipeRun run = new RecipeRun(seed);
+            run.run(RecipeRun.EVENTS);
+            run.applicationFaults().forEach(missing::remove);
+        }
+        assertThat(missing).isEmpty();
     }
 
     @Test

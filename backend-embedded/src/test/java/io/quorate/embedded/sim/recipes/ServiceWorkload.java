@@ -198,11 +198,6 @@ final class ServiceWorkload implements Workload {
     }
 
     @Override
-    public boolean knowsDeployments() {
-        return true;
-    }
-
-    @Override
     public void join(RecipeClient client) {
         Participant participant = new Participant(client);
         participants.add(participant);

@@ -260,11 +260,6 @@ final class ShardWorkload implements Workload {
     }
 
     @Override
-    public boolean knowsDeployments() {
-        return true;
-    }
-
-    @Override
     public void join(RecipeClient client) {
         Instance instance = new Instance(client);
         instances.add(instance);

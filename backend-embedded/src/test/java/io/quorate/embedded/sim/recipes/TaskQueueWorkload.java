@@ -290,11 +290,6 @@ final class TaskQueueWorkload implements Workload {
         });
     }
 
-    @Override
-    public boolean knowsDeployments() {
-        return true;
-    }
-
     // ---- checks
 
     @Override

@@ -164,11 +164,6 @@ final class ValueWorkload implements Workload {
     }
 
     @Override
-    public boolean knowsDeployments() {
-        return true;
-    }
-
-    @Override
     public void join(RecipeClient client) {
         Instance instance = new Instance(client);
         instances.add(instance);

@@ -3,11 +3,6 @@ package io.quorate.embedded.sim.recipes;
 /** The users of a recipe, and the conditions that must hold. */
 interface Workload {
 
-    /** Returns whether the workload gets {@linkplain ApplicationFault application faults}. */
-    default boolean knowsDeployments() {
-        return false;
-    }
-
     /** Lets the users of a new client begin. */
     void join(RecipeClient client);
 
