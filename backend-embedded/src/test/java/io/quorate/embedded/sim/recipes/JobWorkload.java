@@ -131,7 +131,7 @@ final class JobWorkload implements Workload {
                 return;
             }
             JobOptions own = options.toBuilder()
-                    .missedRuns(JobOptions.MissedRuns.values()[(firstVariant + client.release()) % 3])
+                    .missedRuns(List.of(JobOptions.MissedRuns.values()).get((firstVariant + client.release()) % 3))
                     .clock(this::now)
                     .build();
             ScheduledJob started = client.quorate().scheduledJobAsync(NAME, schedule, this::run, own);
