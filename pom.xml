@@ -36,10 +36,10 @@
 
   <modules>
     <module>recipes</module>
-    <module>recipes/contracts</module>
+    <module>testing/contracts</module>
     <module>backend-embedded</module>
-    <module>backend-embedded/testing</module>
-    <module>backend-embedded/tools</module>
+    <module>testing/junit</module>
+    <module>integrations/log-tool</module>
     <module>backend-remote</module>
     <module>integrations/bom</module>
     <module>integrations/micrometer</module>
@@ -48,7 +48,7 @@
     <module>integrations/spring-boot</module>
     <module>integrations/cli</module>
     <module>integrations/inspector</module>
-    <module>samples</module>
+    <module>samples/basics</module>
     <module>samples/testing</module>
     <module>samples/shop</module>
     <module>benchmarks</module>

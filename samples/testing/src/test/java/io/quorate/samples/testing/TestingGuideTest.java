@@ -19,7 +19,7 @@ class TestingGuideTest {
     private static final Path DOCS = ROOT.resolve("docs");
     private static final List<Path> SOURCES = List.of(
             ROOT.resolve("samples/testing/src"),
-            ROOT.resolve("backend-embedded/testing/src/test/java/io/quorate/embedded/testing"));
+            ROOT.resolve("testing/junit/src/test/java/io/quorate/embedded/testing"));
     private static final Pattern JAVA_BLOCK = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
     private static final Pattern LINK = Pattern.compile("]\\(([^)#:]+)(?:#[^)]*)?\\)");
     private static final Pattern TEST_LINK = Pattern.compile("\\[`(\\w+)`]\\(([^)#:]*src/test/[^)#:]+\\.java)\\)");

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** The bill of materials has each published artifact, in the version of the project. */
 final class BomTest {
 
-    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final Pattern MODULE = Pattern.compile("<module>(.*?)</module>");
     private static final Pattern ARTIFACT = Pattern.compile("<artifactId>(quorate-.*?)</artifactId>");
     private static final Pattern VERSION =

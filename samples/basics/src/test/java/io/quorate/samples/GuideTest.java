@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Checks the README and the pages of docs: samples contain their code, links lead to a file and a heading, and each promise names an existing test. */
 final class GuideTest {
 
-    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final Path DOCS = ROOT.resolve("docs");
     private static final Set<String> TESTED_ELSEWHERE = Set.of("linearizability.md", "testing.md", "virtual-time.md");
     private static final Pattern JAVA_BLOCK = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
@@ -101,7 +101,7 @@ final class GuideTest {
         // The code for a framework is in the tests of its module, so that the samples need no framework. So is that of
         // tests with ZooKeeper clients.
         for (String folder : List.of(
-                "samples/src/main/java",
+                "samples/basics/src/main/java",
                 "integrations",
                 "samples/shop/src/main/java",
                 "backend-remote/src/test/java/io/quorate/remote/port")) {
