@@ -396,14 +396,27 @@
               <!-- A test that passes prints nothing; -Dtest.log=debug shows what happens. -->
               <org.slf4j.simpleLogger.defaultLogLevel>${test.log}</org.slf4j.simpleLogger.defaultLogLevel>
               <!-- Tests make callbacks, listeners and tasks throw on purpose. -->
-              <org.slf4j.simpleLogger.log.io.quorate.internal>off</org.slf4j.simpleLogger.log.io.quorate.internal>
+              <org.slf4j.simpleLogger.log.io.quorate.barrier>off</org.slf4j.simpleLogger.log.io.quorate.barrier>
+              <org.slf4j.simpleLogger.log.io.quorate.breaker>off</org.slf4j.simpleLogger.log.io.quorate.breaker>
+              <org.slf4j.simpleLogger.log.io.quorate.client>off</org.slf4j.simpleLogger.log.io.quorate.client>
+              <org.slf4j.simpleLogger.log.io.quorate.config>off</org.slf4j.simpleLogger.log.io.quorate.config>
+              <org.slf4j.simpleLogger.log.io.quorate.discovery>off</org.slf4j.simpleLogger.log.io.quorate.discovery>
+              <org.slf4j.simpleLogger.log.io.quorate.group>off</org.slf4j.simpleLogger.log.io.quorate.group>
+              <org.slf4j.simpleLogger.log.io.quorate.job>off</org.slf4j.simpleLogger.log.io.quorate.job>
+              <org.slf4j.simpleLogger.log.io.quorate.leader>off</org.slf4j.simpleLogger.log.io.quorate.leader>
+              <org.slf4j.simpleLogger.log.io.quorate.lease>off</org.slf4j.simpleLogger.log.io.quorate.lease>
+              <org.slf4j.simpleLogger.log.io.quorate.lock>off</org.slf4j.simpleLogger.log.io.quorate.lock>
+              <org.slf4j.simpleLogger.log.io.quorate.queue>off</org.slf4j.simpleLogger.log.io.quorate.queue>
+              <org.slf4j.simpleLogger.log.io.quorate.recipe>off</org.slf4j.simpleLogger.log.io.quorate.recipe>
+              <org.slf4j.simpleLogger.log.io.quorate.shard>off</org.slf4j.simpleLogger.log.io.quorate.shard>
+              <org.slf4j.simpleLogger.log.io.quorate.value>off</org.slf4j.simpleLogger.log.io.quorate.value>
               <org.slf4j.simpleLogger.log.io.quorate.embedded.log>off</org.slf4j.simpleLogger.log.io.quorate.embedded.log>
               <org.slf4j.simpleLogger.log.io.quorate.embedded.member>off</org.slf4j.simpleLogger.log.io.quorate.embedded.member>
               <org.slf4j.simpleLogger.log.io.quorate.embedded.transport>off</org.slf4j.simpleLogger.log.io.quorate.embedded.transport>
               <org.slf4j.simpleLogger.log.io.quorate.embedded.EnsembleMember>off</org.slf4j.simpleLogger.log.io.quorate.embedded.EnsembleMember>
               <org.slf4j.simpleLogger.log.io.quorate.embedded.session>off</org.slf4j.simpleLogger.log.io.quorate.embedded.session>
               <org.slf4j.simpleLogger.log.io.quorate.embedded.zookeeper>off</org.slf4j.simpleLogger.log.io.quorate.embedded.zookeeper>
-              <org.slf4j.simpleLogger.log.io.quorate.remote.Lane>off</org.slf4j.simpleLogger.log.io.quorate.remote.Lane>
+              <org.slf4j.simpleLogger.log.io.quorate.remote.SessionEventLoop>off</org.slf4j.simpleLogger.log.io.quorate.remote.SessionEventLoop>
               <org.slf4j.simpleLogger.log.io.quorate.remote.ServedWatch>off</org.slf4j.simpleLogger.log.io.quorate.remote.ServedWatch>
               <org.slf4j.simpleLogger.log.io.quorate.remote.ZooKeeperSession>off</org.slf4j.simpleLogger.log.io.quorate.remote.ZooKeeperSession>
               <org.slf4j.simpleLogger.log.org.apache.zookeeper>off</org.slf4j.simpleLogger.log.org.apache.zookeeper>

@@ -55,7 +55,7 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Some of these tests calculate all the time, and some wait for time-outs in real time. -->
+          <!-- Some of these tests calculate all the time, and some wait for timeouts in real time. -->
           <forkCount>4</forkCount>
           <!-- Simulations and processes come first that way, which take longest. -->
           <runOrder>reversealphabetical</runOrder>

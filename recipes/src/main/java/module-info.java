@@ -16,7 +16,7 @@ module io.quorate.recipes {
 
     exports io.quorate;
     exports io.quorate.spi;
-    exports io.quorate.spi.internal to
+    exports io.quorate.internal to
             io.quorate.backend.embedded,
             io.quorate.backend.remote,
             io.quorate.testing,
@@ -33,6 +33,7 @@ module io.quorate.recipes {
     exports io.quorate.lease;
     exports io.quorate.lock;
     exports io.quorate.queue;
+    exports io.quorate.recipe;
     exports io.quorate.shard;
     exports io.quorate.value;
 

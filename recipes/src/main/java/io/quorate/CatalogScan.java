@@ -1,10 +1,10 @@
 package io.quorate;
 
 import io.quorate.Catalog.Kind;
-import io.quorate.internal.RecipeKeys;
-import io.quorate.internal.breaker.Breakers;
-import io.quorate.internal.config.ConfigKeys;
-import io.quorate.internal.value.SharedValues;
+import io.quorate.recipe.RecipeKeys;
+import io.quorate.breaker.Breakers;
+import io.quorate.config.ConfigKeys;
+import io.quorate.value.SharedValues;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;

@@ -1,8 +1,8 @@
 package io.quorate;
+import io.quorate.internal.TicketSyntax;
 
-import static io.quorate.spi.internal.Printable.printable;
+import static io.quorate.internal.Printable.printable;
 
-import io.quorate.spi.TicketName;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param guards the conditions; a {@link Guard.AllOf} is taken apart
  * @param ops the changes, at least one; no key is changed twice, none is {@link Key#ROOT}, and none of the created keys
- *     has a segment that is reserved for tickets (see {@link TicketName})
+ *     has a segment that is reserved for tickets (see {@link io.quorate.spi.TicketName})
  */
 public record Commit(List<Guard> guards, List<Op> ops) {
 
@@ -40,7 +40,8 @@ public record Commit(List<Guard> guards, List<Op> ops) {
                         printable("a commit changes a key once, but " + op.key() + " occurs twice"));
             }
             if (op instanceof Op.Create create) {
-                TicketName.refuseReserved(create.key());
+                String path = create.key().toString();
+                TicketSyntax.refuse(path, (problem, index) -> new InvalidKeyException(path, problem, index));
             }
         }
     }

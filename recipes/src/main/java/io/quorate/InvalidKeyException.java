@@ -1,8 +1,8 @@
 package io.quorate;
 
-import static io.quorate.spi.internal.Printable.printable;
+import static io.quorate.internal.Printable.printable;
 
-import io.quorate.spi.internal.Printable;
+import io.quorate.internal.Printable;
 
 /** A key breaks the grammar of {@link Key}. Refused locally, nothing was sent. */
 public final class InvalidKeyException extends QuorateException {

@@ -1,6 +1,6 @@
 package io.quorate;
 
-import io.quorate.spi.internal.Printable;
+import io.quorate.internal.Printable;
 import org.jspecify.annotations.Nullable;
 
 /** One change in a {@link Commit}. */

@@ -2,15 +2,10 @@ package io.quorate;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.internal.RecipeKeys;
+import io.quorate.recipe.RecipeKeys;
 import io.quorate.spi.TicketName;
 
-/**
- * The queues of the recipes: the lock {@code orders} is the queue {@code /locks/orders}; see {@link RecipeKeys}.
- *
- * <p>Refuses a name that makes too long a key together with the namespace above it and the tickets below it, since the caller
- * sees neither.
- */
+/** The keys above all names of each recipe. */
 final class QueueKeys {
 
     static final Key LOCKS = Key.of("/locks");
@@ -51,45 +46,5 @@ final class QueueKeys {
     /** Where the latches are, which are no queues. */
     static final Key LATCHES = Key.of("/latches");
 
-    private final int namespaceDepth;
-    private final int namespaceBytes;
-
-    QueueKeys(Key namespace) {
-        this.namespaceDepth = namespace.segments().size();
-        this.namespaceBytes = namespace.isRoot() ? 0 : namespace.sizeInBytes();
-    }
-
-    /**
-     * Returns the queue of a recipe.
-     *
-     * @param recipes one of the constants
-     * @throws InvalidKeyException if the name breaks the grammar of keys, or leaves no room for tickets
-     */
-    Key of(Key recipes, String name) {
-        return above(recipes, name, "");
-    }
-
-    /**
-     * Returns the key of a recipe that has its queues below that key.
-     *
-     * @param recipes one of the constants
-     * @param path the longest path from that key to a queue, with a slash in front
-     * @throws InvalidKeyException if the name breaks the grammar of keys, or leaves no room for tickets
-     */
-    Key above(Key recipes, String name, String path) {
-        requireNonNull(name, "name");
-        refuseWithoutRoom(name, recipes + "/" + name + path);
-        Key key = RecipeKeys.of(recipes, name);
-        refuseWithoutRoom(name, key + path);
-        return key;
-    }
-
-    private void refuseWithoutRoom(String name, String queue) {
-        int depth = namespaceDepth + queue.split("/", -1).length;
-        int bytes = namespaceBytes + Bytes.utf8(queue).size() + "/".length() + TicketName.MAX_LENGTH;
-        if (depth > Key.MAX_DEPTH || bytes > Key.MAX_BYTES) {
-            throw new InvalidKeyException(
-                    name, "the name is too long, it leaves no room for the tickets of its queue", 0);
-        }
-    }
+    private QueueKeys() {}
 }

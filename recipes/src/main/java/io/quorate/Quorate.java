@@ -1,4 +1,8 @@
 package io.quorate;
+import io.quorate.client.SessionSource;
+import io.quorate.recipe.RecipeHost;
+import io.quorate.client.ClientLifecycle;
+import io.quorate.spi.Backends;
 
 import io.quorate.barrier.DistributedBarrier;
 import io.quorate.barrier.DistributedLatch;
@@ -15,44 +19,40 @@ import io.quorate.discovery.ServiceBalancer;
 import io.quorate.discovery.ServiceRegistration;
 import io.quorate.group.GroupSnapshot;
 import io.quorate.group.Membership;
-import io.quorate.internal.Client;
-import io.quorate.internal.EntryProjection;
-import io.quorate.internal.Failures;
-import io.quorate.internal.LiveSession;
-import io.quorate.internal.LiveWatcher;
-import io.quorate.internal.NamedProjection;
-import io.quorate.internal.Projection;
-import io.quorate.internal.RecipeKeys;
-import io.quorate.internal.SessionSource;
-import io.quorate.internal.barrier.EntryLatch;
-import io.quorate.internal.barrier.QueueBarrier;
-import io.quorate.internal.breaker.BreakerProjection;
-import io.quorate.internal.breaker.Breakers;
-import io.quorate.internal.config.ConfigKeys;
-import io.quorate.internal.config.ContentProjection;
-import io.quorate.internal.config.InstancesProjection;
-import io.quorate.internal.config.LiveConfig;
-import io.quorate.internal.config.TreePublisher;
-import io.quorate.internal.discovery.GroupRegistration;
-import io.quorate.internal.discovery.LocalBalancer;
-import io.quorate.internal.group.GroupProjection;
-import io.quorate.internal.group.QueueMembership;
-import io.quorate.internal.job.JobProjection;
-import io.quorate.internal.job.QueueScheduledJob;
-import io.quorate.internal.leader.LeaderProjection;
-import io.quorate.internal.leader.QueueLeaderElection;
-import io.quorate.internal.leader.QueueLeaderLatch;
-import io.quorate.internal.lock.QueueLock;
-import io.quorate.internal.lock.QueueReadWriteLock;
-import io.quorate.internal.lock.QueueSemaphore;
-import io.quorate.internal.lock.QueuesProjection;
-import io.quorate.internal.queue.TaskKeys;
-import io.quorate.internal.queue.TaskQueues;
-import io.quorate.internal.shard.PlannedShardOwner;
-import io.quorate.internal.shard.ShardKeys;
-import io.quorate.internal.shard.ShardLoads;
-import io.quorate.internal.shard.ShardMapProjection;
-import io.quorate.internal.value.SharedValues;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.Failures;
+import io.quorate.recipe.CachingWatcher;
+import io.quorate.recipe.Projection;
+import io.quorate.recipe.RecipeKeys;
+import io.quorate.barrier.EntryLatch;
+import io.quorate.barrier.QueueBarrier;
+import io.quorate.breaker.BreakerProjection;
+import io.quorate.breaker.Breakers;
+import io.quorate.config.ConfigKeys;
+import io.quorate.config.ContentProjection;
+import io.quorate.config.InstancesProjection;
+import io.quorate.config.LiveConfig;
+import io.quorate.config.TreePublisher;
+import io.quorate.discovery.GroupRegistration;
+import io.quorate.discovery.LocalBalancer;
+import io.quorate.group.GroupProjection;
+import io.quorate.group.QueueMembership;
+import io.quorate.job.JobProjection;
+import io.quorate.job.QueueScheduledJob;
+import io.quorate.leader.LeaderProjection;
+import io.quorate.leader.QueueLeaderElection;
+import io.quorate.leader.QueueLeaderLatch;
+import io.quorate.lock.QueueLock;
+import io.quorate.lock.QueueReadWriteLock;
+import io.quorate.lock.QueueSemaphore;
+import io.quorate.lock.QueuesProjection;
+import io.quorate.queue.TaskKeys;
+import io.quorate.queue.TaskQueues;
+import io.quorate.shard.PlannedShardOwner;
+import io.quorate.shard.ShardKeys;
+import io.quorate.shard.ShardLoads;
+import io.quorate.shard.ShardMapProjection;
+import io.quorate.value.SharedValues;
 import io.quorate.job.JobOptions;
 import io.quorate.job.JobSnapshot;
 import io.quorate.job.Schedule;
@@ -63,11 +63,11 @@ import io.quorate.leader.LeaderLatch;
 import io.quorate.leader.LeaderLatchOptions;
 import io.quorate.lease.Contender;
 import io.quorate.lease.QueueView;
-import io.quorate.lock.Acquirable;
+import io.quorate.lease.Acquirable;
 import io.quorate.lock.DistributedLock;
 import io.quorate.lock.DistributedReadWriteLock;
 import io.quorate.lock.DistributedSemaphore;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.lock.LockOptions;
 import io.quorate.lock.SemaphoreOptions;
 import io.quorate.queue.TaskQueue;
@@ -104,26 +104,24 @@ import java.util.function.Function;
  *
  * <p>{@link #close()} gives back all that is held, once the bodies of elections have ended.
  */
-public final class Quorate implements AutoCloseable {
+public final class Quorate implements RecipeHost, AutoCloseable {
 
     private final ClientLifecycle lifecycle;
-    private final Client client;
+    private final RecipeContext context;
     private final SessionSource sessions;
     private final Breakers breakers;
     private final SharedValues values;
-    private final QueueKeys queues;
     private final TaskQueues taskQueues;
     private final ShardLoads shardLoads = new ShardLoads();
     private final AtomicInteger watchers = new AtomicInteger();
 
     private Quorate(ClientLifecycle lifecycle) {
         this.lifecycle = lifecycle;
-        this.client = lifecycle.client();
-        this.sessions = client.sessions();
-        this.breakers = new Breakers(client);
-        this.values = new SharedValues(client);
-        this.queues = new QueueKeys(sessions.namespace());
-        this.taskQueues = new TaskQueues(client);
+        this.context = lifecycle.context();
+        this.sessions = lifecycle.sessions();
+        this.breakers = new Breakers(context);
+        this.values = new SharedValues(context);
+        this.taskQueues = new TaskQueues(context);
     }
 
     /**
@@ -144,7 +142,7 @@ public final class Quorate implements AutoCloseable {
      *
      * @param uri for example {@code zookeeper://host1:2181,host2:2181/namespace}, or {@code embedded:}
      * @throws IllegalArgumentException if the URI is malformed or its backend is not on the class path
-     * @throws BackendUnavailableException if no session could be opened within the connection time-out of the backend
+     * @throws BackendUnavailableException if no session could be opened within the connection timeout of the backend
      * @throws InterruptedException if the thread is interrupted while it waits
      */
     public static Quorate open(String uri, QuorateOptions options) throws InterruptedException {
@@ -164,8 +162,8 @@ public final class Quorate implements AutoCloseable {
     /**
      * Opens a client on a backend, which stays the caller's to close.
      *
-     * @throws IllegalArgumentException if the backend does not grant the session time-out
-     * @throws BackendUnavailableException if no session could be opened within the connection time-out of the backend
+     * @throws IllegalArgumentException if the backend does not grant the session timeout
+     * @throws BackendUnavailableException if no session could be opened within the connection timeout of the backend
      * @throws InterruptedException if the thread is interrupted while it waits
      */
     public static Quorate open(Backend backend, QuorateOptions options) throws InterruptedException {
@@ -173,7 +171,7 @@ public final class Quorate implements AutoCloseable {
         return quorate.lifecycle.open(quorate);
     }
 
-    /** Opens a client on a backend without blocking. The future completes on the event lane of the first session. */
+    /** Opens a client on a backend without blocking. The future completes on the event loop of the first session. */
     public static CompletableFuture<Quorate> openAsync(Backend backend, QuorateOptions options) {
         Quorate quorate = openLazily(backend, options);
         return quorate.lifecycle.openAsync(quorate);
@@ -189,7 +187,7 @@ public final class Quorate implements AutoCloseable {
     public static Quorate openLazily(String uri, QuorateOptions options) {
         Backend backend = Backends.create(uri);
         try {
-            return new Quorate(new ClientLifecycle(backend, options, true));
+            return new Quorate(new ClientLifecycle(backend, true, settings(options)));
         } catch (Throwable e) {
             backend.close();
             throw e;
@@ -200,10 +198,21 @@ public final class Quorate implements AutoCloseable {
      * Creates a client without waiting for the backend, which stays the caller's to close. See
      * {@link #openLazily(String, QuorateOptions)}.
      *
-     * @throws IllegalArgumentException if the backend does not grant the session time-out
+     * @throws IllegalArgumentException if the backend does not grant the session timeout
      */
     public static Quorate openLazily(Backend backend, QuorateOptions options) {
-        return new Quorate(new ClientLifecycle(backend, options, false));
+        return new Quorate(new ClientLifecycle(backend, false, settings(options)));
+    }
+
+    private static ClientLifecycle.Settings settings(QuorateOptions options) {
+        return new ClientLifecycle.Settings(
+                options.sessionOptions(), options.operationTimeout(), options.callbackExecutor(), options.listener());
+    }
+
+    /** Returns the services of this client for recipes. You need them only to write a recipe of your own. */
+    @Override
+    public RecipeContext context() {
+        return context;
     }
 
     /**
@@ -216,7 +225,7 @@ public final class Quorate implements AutoCloseable {
 
     /** Returns the lock of the given name. */
     public DistributedLock lock(String name, LockOptions options) {
-        return new QueueLock(client, name, queues.of(QueueKeys.LOCKS, name), options);
+        return new QueueLock(context, name, context.key(QueueKeys.LOCKS, name), options);
     }
 
     /**
@@ -226,7 +235,7 @@ public final class Quorate implements AutoCloseable {
      * @throws SessionClosedException if this client is closed
      */
     public CircuitBreaker circuitBreaker(String name) {
-        lifecycle.refuseIfClosed();
+        context.ensureOpen();
         return breakers.get(name);
     }
 
@@ -239,7 +248,7 @@ public final class Quorate implements AutoCloseable {
      * @throws SessionClosedException if this client is closed
      */
     public CircuitBreaker circuitBreaker(String name, CircuitBreakerOptions options) {
-        lifecycle.refuseIfClosed();
+        context.ensureOpen();
         return breakers.get(name, options);
     }
 
@@ -250,7 +259,7 @@ public final class Quorate implements AutoCloseable {
 
     /** Returns the lock for reading and writing of the given name. */
     public DistributedReadWriteLock readWriteLock(String name, LockOptions options) {
-        return new QueueReadWriteLock(client, name, queues.of(QueueKeys.READ_WRITE_LOCKS, name), options);
+        return new QueueReadWriteLock(context, name, context.key(QueueKeys.READ_WRITE_LOCKS, name), options);
     }
 
     /**
@@ -264,9 +273,9 @@ public final class Quorate implements AutoCloseable {
     /** Returns the semaphore of the given name. */
     public DistributedSemaphore semaphore(String name, SemaphoreOptions options) {
         return new QueueSemaphore(
-                client,
+                context,
                 name,
-                queues.of(QueueKeys.SEMAPHORES, name),
+                context.key(QueueKeys.SEMAPHORES, name),
                 RecipeKeys.of(QueueKeys.SEMAPHORE_PERMITS, name),
                 options);
     }
@@ -288,7 +297,7 @@ public final class Quorate implements AutoCloseable {
      * @throws IllegalArgumentException if there is no name, or the same twice
      */
     public Acquirable<LockLease> multiLock(Collection<String> names, LockOptions options) {
-        return QueueLock.all(client, names, name -> queues.of(QueueKeys.LOCKS, name), options);
+        return QueueLock.all(context, names, name -> context.key(QueueKeys.LOCKS, name), options);
     }
 
     /**
@@ -301,7 +310,7 @@ public final class Quorate implements AutoCloseable {
 
     /** Returns a latch that competes for the leadership of the given name. */
     public LeaderLatch leaderLatch(String name, LeaderLatchOptions options) {
-        return new QueueLeaderLatch(client, name, queues.of(QueueKeys.LEADERS, name), options);
+        return new QueueLeaderLatch(context, name, context.key(QueueKeys.LEADERS, name), options);
     }
 
     /**
@@ -315,20 +324,20 @@ public final class Quorate implements AutoCloseable {
     /**
      * Returns an election that runs a body while it leads.
      *
-     * @throws IllegalArgumentException if the stop grace is too long for the session time-out
+     * @throws IllegalArgumentException if the stop grace is too long for the session timeout
      */
     public LeaderElection leaderElection(String name, LeaderElection.Body body, LeaderElectionOptions options) {
-        return QueueLeaderElection.blocking(client, name, queues.of(QueueKeys.LEADERS, name), body, options);
+        return QueueLeaderElection.blocking(context, name, context.key(QueueKeys.LEADERS, name), body, options);
     }
 
     /**
      * Returns an election whose body needs no thread of its own.
      *
-     * @throws IllegalArgumentException if the stop grace is too long for the session time-out
+     * @throws IllegalArgumentException if the stop grace is too long for the session timeout
      */
     public LeaderElection leaderElectionAsync(
             String name, LeaderElection.AsyncBody body, LeaderElectionOptions options) {
-        return QueueLeaderElection.async(client, name, queues.of(QueueKeys.LEADERS, name), body, options);
+        return QueueLeaderElection.async(context, name, context.key(QueueKeys.LEADERS, name), body, options);
     }
 
     /**
@@ -339,9 +348,8 @@ public final class Quorate implements AutoCloseable {
      * @throws SessionClosedException if this client is closed
      */
     public Watcher<Optional<Contender>> watchLeader(String name) {
-        lifecycle.refuseIfClosed();
-        Key queue = queues.of(QueueKeys.LEADERS, name);
-        return LiveWatcher.start(client, "leadership", name, queue, new LeaderProjection(queue));
+        Key queue = context.key(QueueKeys.LEADERS, name);
+        return context.watch("leadership", name, queue, new LeaderProjection(queue));
     }
 
     /**
@@ -352,8 +360,8 @@ public final class Quorate implements AutoCloseable {
      * @throws SessionClosedException if this client is closed
      */
     public Membership joinGroup(String name, Bytes data) {
-        lifecycle.refuseIfClosed();
-        return QueueMembership.join(client, "group", name, queues.of(QueueKeys.GROUPS, name), data);
+        context.ensureOpen();
+        return QueueMembership.join(context, "group", name, context.key(QueueKeys.GROUPS, name), data);
     }
 
     /**
@@ -362,9 +370,8 @@ public final class Quorate implements AutoCloseable {
      * @throws SessionClosedException if this client is closed
      */
     public Watcher<GroupSnapshot> watchGroup(String name) {
-        lifecycle.refuseIfClosed();
-        Key queue = queues.of(QueueKeys.GROUPS, name);
-        return LiveWatcher.start(client, "group", name, queue, new GroupProjection(queue));
+        Key queue = context.key(QueueKeys.GROUPS, name);
+        return context.watch("group", name, queue, new GroupProjection(queue));
     }
 
     /**
@@ -382,9 +389,9 @@ public final class Quorate implements AutoCloseable {
      * @param schedule the due times, the same on all instances
      */
     public ScheduledJob scheduledJob(String name, Schedule schedule, ScheduledJob.Body body, JobOptions options) {
-        Key queue = queues.of(QueueKeys.JOBS, name);
+        Key queue = context.key(QueueKeys.JOBS, name);
         Key entry = RecipeKeys.of(QueueKeys.JOB_ENTRIES, name);
-        return QueueScheduledJob.blocking(client, name, queue, entry, schedule, body, options);
+        return QueueScheduledJob.blocking(context, name, queue, entry, schedule, body, options);
     }
 
     /**
@@ -394,9 +401,9 @@ public final class Quorate implements AutoCloseable {
      */
     public ScheduledJob scheduledJobAsync(
             String name, Schedule schedule, ScheduledJob.AsyncBody body, JobOptions options) {
-        Key queue = queues.of(QueueKeys.JOBS, name);
+        Key queue = context.key(QueueKeys.JOBS, name);
         Key entry = RecipeKeys.of(QueueKeys.JOB_ENTRIES, name);
-        return QueueScheduledJob.async(client, name, queue, entry, schedule, body, options);
+        return QueueScheduledJob.async(context, name, queue, entry, schedule, body, options);
     }
 
     /**
@@ -405,9 +412,7 @@ public final class Quorate implements AutoCloseable {
      * @throws SessionClosedException if this client is closed
      */
     public Watcher<JobSnapshot> watchJob(String name) {
-        lifecycle.refuseIfClosed();
-        return LiveWatcher.start(
-                client, "scheduled job", name, RecipeKeys.of(QueueKeys.JOB_ENTRIES, name), new JobProjection());
+        return context.watch("scheduled job", name, RecipeKeys.of(QueueKeys.JOB_ENTRIES, name), new JobProjection());
     }
 
     /**
@@ -426,7 +431,7 @@ public final class Quorate implements AutoCloseable {
      * @throws IllegalArgumentException if the number of shards is out of its range
      */
     public ShardOwner shardOwner(String name, int shards, ShardOwner.Body body, ShardOptions options) {
-        return PlannedShardOwner.blocking(client, name, shards, shardKeys(name), shardLoads, body, options);
+        return PlannedShardOwner.blocking(context, name, shards, shardKeys(name), shardLoads, body, options);
     }
 
     /**
@@ -435,7 +440,7 @@ public final class Quorate implements AutoCloseable {
      * @throws IllegalArgumentException if the number of shards is out of its range
      */
     public ShardOwner shardOwnerAsync(String name, int shards, ShardOwner.AsyncBody body, ShardOptions options) {
-        return PlannedShardOwner.async(client, name, shards, shardKeys(name), shardLoads, body, options);
+        return PlannedShardOwner.async(context, name, shards, shardKeys(name), shardLoads, body, options);
     }
 
     /**
@@ -444,13 +449,12 @@ public final class Quorate implements AutoCloseable {
      * @throws SessionClosedException if this client is closed
      */
     public Watcher<ShardMap> watchShards(String name) {
-        lifecycle.refuseIfClosed();
         ShardKeys keys = shardKeys(name);
-        return LiveWatcher.start(client, "shards", name, keys.root(), new ShardMapProjection(keys));
+        return context.watch("shards", name, keys.root(), new ShardMapProjection(keys));
     }
 
     private ShardKeys shardKeys(String name) {
-        return new ShardKeys(queues.above(QueueKeys.SHARDS, name, ShardKeys.LONGEST_PATH));
+        return new ShardKeys(context.key(QueueKeys.SHARDS, name, ShardKeys.LONGEST_PATH));
     }
 
     /** Returns the task queue of the given name, with default options. See {@link #taskQueue(String, TaskQueueOptions)}. */
@@ -462,7 +466,7 @@ public final class Quorate implements AutoCloseable {
      * Returns the task queue of the given name, for at most a thousand tasks at a time. <b>This is not a message queue</b>, see {@link TaskQueue}.
      */
     public TaskQueue taskQueue(String name, TaskQueueOptions options) {
-        return taskQueues.get(name, new TaskKeys(queues.above(QueueKeys.TASKS, name, TaskKeys.LONGEST_PATH)), options);
+        return taskQueues.get(name, new TaskKeys(context.key(QueueKeys.TASKS, name, TaskKeys.LONGEST_PATH)), options);
     }
 
     /**
@@ -482,8 +486,8 @@ public final class Quorate implements AutoCloseable {
      * @throws SessionClosedException if this client is closed
      */
     public ServiceRegistration registerService(String name, Endpoint endpoint, RegistrationOptions options) {
-        lifecycle.refuseIfClosed();
-        return GroupRegistration.begin(client, name, queues.of(QueueKeys.SERVICES, name), endpoint, options);
+        context.ensureOpen();
+        return GroupRegistration.begin(context, name, context.key(QueueKeys.SERVICES, name), endpoint, options);
     }
 
     /**
@@ -502,8 +506,8 @@ public final class Quorate implements AutoCloseable {
      * @throws SessionClosedException if this client is closed
      */
     public ServiceBalancer watchService(String name, BalancerOptions options) {
-        lifecycle.refuseIfClosed();
-        return LocalBalancer.start(client, name, queues.of(QueueKeys.SERVICES, name), options);
+        context.ensureOpen();
+        return LocalBalancer.start(context, name, context.key(QueueKeys.SERVICES, name), options);
     }
 
     /**
@@ -513,7 +517,7 @@ public final class Quorate implements AutoCloseable {
      * @throws IllegalArgumentException if the number of parts is out of its range
      */
     public DistributedLatch latch(String name, int parts) {
-        return new EntryLatch(client, name, RecipeKeys.of(QueueKeys.LATCHES, name), parts);
+        return new EntryLatch(context, name, RecipeKeys.of(QueueKeys.LATCHES, name), parts);
     }
 
     /**
@@ -523,7 +527,7 @@ public final class Quorate implements AutoCloseable {
      * @throws IllegalArgumentException if the number of parties is out of its range
      */
     public DistributedBarrier barrier(String name, int parties) {
-        return new QueueBarrier(client, name, queues.of(QueueKeys.BARRIERS, name), parties);
+        return new QueueBarrier(context, name, context.key(QueueKeys.BARRIERS, name), parties);
     }
 
     /** Returns the number of the given name, which all clients on the same backend and namespace share. It is 0 at first. */
@@ -565,27 +569,26 @@ public final class Quorate implements AutoCloseable {
      * @throws SessionClosedException if this client is closed
      */
     public <T> ConfigWatcher<T> watchConfig(String name, ConfigOptions<T> options) {
-        lifecycle.refuseIfClosed();
-        LiveConfig<T> watcher = new LiveConfig<>(client, name, options, Integer.toString(watchers.incrementAndGet()));
+        context.ensureOpen();
+        LiveConfig<T> watcher = new LiveConfig<>(context, name, options, Integer.toString(watchers.incrementAndGet()));
         watcher.start();
         return watcher;
     }
 
     /** Returns a publisher of the configuration of the given name. */
     public ConfigPublisher configPublisher(String name) {
-        return new TreePublisher(client, name);
+        return new TreePublisher(context, name);
     }
 
     /**
-     * Commits, and waits at most for the operation time-out. With the guard of a lease this is a guarded write.
+     * Commits, and waits at most for the operation timeout. With the guard of a lease this is a guarded write.
      *
      * @throws CommitFailedException if it certainly did not happen, naming the guard or operation in the way
      * @throws OutcomeUnknownException if the time was over or the session ended, and the commit may have happened
      * @throws InterruptedException if the thread is interrupted while it waits; the commit may have happened
      */
     public CommitResult commit(Commit commit) throws InterruptedException {
-        return client.change(
-                () -> sessions.call(session -> session.commit(commit)), "the commit", "read before retrying");
+        return context.awaitChange("the commit", "read before retrying", () -> context.call(session -> session.commit(commit)));
     }
 
     /**
@@ -593,14 +596,14 @@ public final class Quorate implements AutoCloseable {
      * not call the commit back.
      */
     public CompletableFuture<CommitResult> commitAsync(Commit commit) {
-        return client.handedOver(sessions.call(session -> session.commit(commit)));
+        return context.onCallbackExecutor(context.call(session -> session.commit(commit)));
     }
 
     /**
-     * Takes the place of a holder, a waiter or a leader away, and waits at most for the operation time-out. For operators.
+     * Takes the place of a holder, a waiter or a leader away, and waits at most for the operation timeout. For operators.
      *
      * <p>The next client in the queue gets the lock at once. The evicted one learns of its loss within milliseconds, but until then it may go on
-     * working: only guards and fencing tokens stop its writes. If it still answers, {@linkplain io.quorate.lock.Contended#requestRevocation ask it to let go} first.
+     * working: only guards and fencing tokens stop its writes. If it still answers, {@linkplain io.quorate.lease.Contended#requestRevocation ask it to let go} first.
      *
      * @param contender from a view of the queue, such as {@code lock("orders").view()}
      * @return false if it had left before
@@ -608,18 +611,17 @@ public final class Quorate implements AutoCloseable {
      * @throws InterruptedException if the thread is interrupted while it waits; it may have happened
      */
     public boolean evict(Contender contender) throws InterruptedException {
-        return client.change(
-                () -> evicting(contender), "evicting " + contender.owner(), "it does no harm to try again");
+        return context.awaitChange("evicting " + contender.owner(), "it does no harm to try again", () -> evicting(contender));
     }
 
     /** Takes a place in a queue away without blocking, as {@link #evict} does. The future completes on the callback executor. */
     public CompletableFuture<Boolean> evictAsync(Contender contender) {
-        return client.handedOver(evicting(contender));
+        return context.onCallbackExecutor(evicting(contender));
     }
 
     private CompletableFuture<Boolean> evicting(Contender contender) {
         Commit removal = Commit.builder().delete(contender.ticket()).build();
-        return sessions.call(session -> session.commit(removal))
+        return context.call(session -> session.commit(removal))
                 .thenApply(result -> true)
                 .exceptionallyCompose(
                         failure -> CommitFailedException.Reason.NO_SUCH_KEY.isReasonOf(Failures.cause(failure))
@@ -628,18 +630,18 @@ public final class Quorate implements AutoCloseable {
     }
 
     /**
-     * Reads the latest value of a key, and waits at most for the operation time-out.
+     * Reads the latest value of a key, and waits at most for the operation timeout.
      *
      * @throws TimeoutExceededException if the time was over
      * @throws InterruptedException if the thread is interrupted while it waits
      */
     public Optional<Entry> get(Key key) throws InterruptedException {
-        return client.ask(() -> sessions.call(session -> session.get(key, Read.LATEST)), "reading " + key);
+        return context.await("reading " + key, () -> context.call(session -> session.get(key, Read.LATEST)));
     }
 
     /** Reads the latest value of a key without blocking. The future completes on the callback executor. */
     public CompletableFuture<Optional<Entry>> getAsync(Key key) {
-        return client.handedOver(sessions.call(session -> session.get(key, Read.LATEST)));
+        return context.onCallbackExecutor(context.call(session -> session.get(key, Read.LATEST)));
     }
 
     /**
@@ -650,44 +652,43 @@ public final class Quorate implements AutoCloseable {
      * @throws SessionClosedException if this client is closed
      */
     public Watcher<SortedMap<Key, Entry>> watch(Key key) {
-        lifecycle.refuseIfClosed();
-        return LiveWatcher.start(client, "entries below", key.toString(), key, new EntryProjection());
+        return context.watch("entries below", key.toString(), key, Projection.entries());
     }
 
     /**
-     * Describes the members or servers of the backend, and waits at most for the operation time-out. An unavailable backend is an
+     * Describes the members or servers of the backend, and waits at most for the operation timeout. An unavailable backend is an
      * answer, not a failure.
      *
      * @throws TimeoutExceededException if the time was over
      * @throws InterruptedException if the thread is interrupted while it waits
      */
     public BackendView describe() throws InterruptedException {
-        return client.ask(sessions::describe, "the description of the backend");
+        return context.await("the description of the backend", sessions::describe);
     }
 
     /** Describes the members or servers of the backend without blocking. The future completes on the callback executor. */
     public CompletableFuture<BackendView> describeAsync() {
-        return client.handedOver(sessions.describe());
+        return context.onCallbackExecutor(sessions.describe());
     }
 
     /**
-     * Lists the names of all recipes on the backend and namespace of this client, and waits at most for the operation time-out. For tools and
+     * Lists the names of all recipes on the backend and namespace of this client, and waits at most for the operation timeout. For tools and
      * operators: it takes several requests, and more if many names have a slash.
      *
      * @throws TimeoutExceededException if the time was over
      * @throws InterruptedException if the thread is interrupted while it waits
      */
     public Catalog catalog() throws InterruptedException {
-        return client.ask(this::scan, "the catalog");
+        return context.await("the catalog", this::scan);
     }
 
     /** Lists the names of all recipes without blocking, as {@link #catalog()} does. The future completes on the callback executor. */
     public CompletableFuture<Catalog> catalogAsync() {
-        return client.handedOver(scan());
+        return context.onCallbackExecutor(scan());
     }
 
     private CompletableFuture<Catalog> scan() {
-        return sessions.call(session -> new CatalogScan(session, CatalogScan.LIMIT).run());
+        return context.call(session -> new CatalogScan(session, CatalogScan.LIMIT).run());
     }
 
     /**
@@ -700,7 +701,7 @@ public final class Quorate implements AutoCloseable {
      * @throws SessionClosedException if this client is closed
      */
     public Watcher<SortedMap<String, QueueView>> watchQueues(Catalog.Kind kind) {
-        lifecycle.refuseIfClosed();
+        context.ensureOpen();
         return switch (kind) {
             case LOCK -> watchQueues(QueueKeys.LOCKS, QueuesProjection.exclusive(QueueKeys.LOCKS));
             case READ_WRITE_LOCK ->
@@ -716,7 +717,7 @@ public final class Quorate implements AutoCloseable {
     }
 
     private Watcher<SortedMap<String, QueueView>> watchQueues(Key root, QueuesProjection projection) {
-        return LiveWatcher.start(client, "queues below", root.toString(), root, projection);
+        return context.watch("queues below", root.toString(), root, projection);
     }
 
     /**
@@ -776,29 +777,27 @@ public final class Quorate implements AutoCloseable {
 
     private <T> Watcher<SortedMap<String, T>> watchAll(
             String what, Key recipes, Function<Key, Projection<T>> projectionOfOne) {
-        lifecycle.refuseIfClosed();
-        return LiveWatcher.start(
-                client, "all " + what, recipes.toString(), recipes, new NamedProjection<>(recipes, projectionOfOne));
+        return context.watch("all " + what, recipes.toString(), recipes, Projection.byName(recipes, projectionOfOne));
     }
 
     /**
-     * Lists the open sessions of all clients with the entries that they own, and waits at most for the operation time-out. For tools and operators: it reads
-     * all entries of the namespace. On ZooKeeper, a session without entries is missing, and time-outs are not known.
+     * Lists the open sessions of all clients with the entries that they own, and waits at most for the operation timeout. For tools and operators: it reads
+     * all entries of the namespace. On ZooKeeper, a session without entries is missing, and timeouts are not known.
      *
      * @throws TimeoutExceededException if the time was over
      * @throws InterruptedException if the thread is interrupted while it waits
      */
     public List<OpenSession> sessions() throws InterruptedException {
-        return client.ask(sessions::allSessions, "the list of sessions");
+        return context.await("the list of sessions", sessions::allSessions);
     }
 
     /** Lists the open sessions without blocking, as {@link #sessions()} does. The future completes on the callback executor. */
     public CompletableFuture<List<OpenSession>> sessionsAsync() {
-        return client.handedOver(sessions.allSessions());
+        return context.onCallbackExecutor(sessions.allSessions());
     }
 
     /**
-     * Ends the session of any client, which loses all that it owns, and waits at most for the operation time-out. Does nothing if the session has ended. For
+     * Ends the session of any client, which loses all that it owns, and waits at most for the operation timeout. Does nothing if the session has ended. For
      * operators.
      *
      * <p>The client learns of it within milliseconds and continues with a new session. Until then it may go on working, as after {@link #evict}.
@@ -808,20 +807,20 @@ public final class Quorate implements AutoCloseable {
      * @throws InterruptedException if the thread is interrupted while it waits; it may have happened
      */
     public void endSession(SessionId session) throws InterruptedException {
-        client.change(() -> sessions.endSession(session), "ending session " + session, "it does no harm to try again");
+        context.awaitChange("ending session " + session, "it does no harm to try again", () -> sessions.endSession(session));
     }
 
     /** Ends the session of any client without blocking, as {@link #endSession} does. The future completes on the callback executor. */
     public CompletableFuture<Void> endSessionAsync(SessionId session) {
-        return client.handedOver(sessions.endSession(session));
+        return context.onCallbackExecutor(sessions.endSession(session));
     }
 
     /**
      * Returns the session of this client, or opens a new one if the last has expired. The future must not be cancelled;
-     * what depends on it runs on the event lane.
+     * what depends on it runs on the event loop.
      */
     public CompletableFuture<Session> session() {
-        return sessions.current().thenApply(LiveSession::session);
+        return context.session();
     }
 
     /**
@@ -835,8 +834,8 @@ public final class Quorate implements AutoCloseable {
     /**
      * Closes the client as {@link #closeAsync()} does and waits for its threads to end: for bodies of elections as long as their
      * {@linkplain LeaderElectionOptions#closeGrace() grace}, for registrations as long as their {@linkplain
-     * RegistrationOptions#drainTime() drain time}, for anything else that still runs until the operation time-out is over.
-     * Callable from any thread; from a callback or an event lane it does not wait. With the backend down it returns after the connection time-out at
+     * RegistrationOptions#drainTime() drain time}, for anything else that still runs until the operation timeout is over.
+     * Callable from any thread; from a callback or an event loop it does not wait. With the backend down it returns after the connection timeout at
      * most; the backend then frees what was held when the session expires there.
      */
     @Override

@@ -1,6 +1,6 @@
 package io.quorate;
 
-import static io.quorate.spi.internal.Printable.printable;
+import static io.quorate.internal.Printable.printable;
 
 import io.quorate.spi.SessionOptions;
 import java.time.Duration;
@@ -32,7 +32,7 @@ public final class QuorateOptions {
         this.callbackExecutor = from.callbackExecutor;
         this.listener = from.listener;
         if (operationTimeout.isNegative() || operationTimeout.isZero()) {
-            throw new IllegalArgumentException("the operation time-out must be positive, but is " + operationTimeout);
+            throw new IllegalArgumentException("the operation timeout must be positive, but is " + operationTimeout);
         }
         // The options of the session check the other ranges.
         sessionOptions();

@@ -5,7 +5,7 @@ package io.quorate;
 public interface Subscription extends AutoCloseable {
 
     /**
-     * Ends it. Idempotent and callable by any thread. When called on the event lane nothing more is delivered after it
+     * Ends it. Idempotent and callable by any thread. When called on the event loop nothing more is delivered after it
      * returns; elsewhere a delivery that is already under way may still finish.
      */
     @Override

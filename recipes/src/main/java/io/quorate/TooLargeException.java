@@ -1,8 +1,7 @@
 package io.quorate;
 
-import io.quorate.spi.Capabilities;
 
-/** A request exceeds a limit: one of the backend's {@link Capabilities}, or the permits of a semaphore. Nothing happened. */
+/** A request exceeds a limit: one of the backend's {@link io.quorate.spi.Capabilities}, or the permits of a semaphore. Nothing happened. */
 public final class TooLargeException extends QuorateException {
 
     private static final long serialVersionUID = 1L;

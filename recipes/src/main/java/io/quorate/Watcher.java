@@ -33,7 +33,7 @@ public interface Watcher<T> extends AutoCloseable {
      * Returns the latest state, and waits for the first one at most for the given time.
      *
      * @throws TimeoutExceededException if the time is over, with the reason that is known
-     * @throws IllegalStateException if the watcher is closed, or this is an event lane, which would wait for itself
+     * @throws IllegalStateException if the watcher is closed, or this is an event loop, which would wait for itself
      * @throws InterruptedException if the thread is interrupted while it waits
      */
     default T await(Duration atMost) throws InterruptedException {
@@ -45,7 +45,7 @@ public interface Watcher<T> extends AutoCloseable {
      *
      * @param condition called by this thread, for the latest state and for each later one that arrives in time
      * @throws TimeoutExceededException if the time is over
-     * @throws IllegalStateException if the watcher is closed, or this is an event lane, which would wait for itself
+     * @throws IllegalStateException if the watcher is closed, or this is an event loop, which would wait for itself
      * @throws InterruptedException if the thread is interrupted while it waits
      */
     T await(Predicate<? super T> condition, Duration atMost) throws InterruptedException;

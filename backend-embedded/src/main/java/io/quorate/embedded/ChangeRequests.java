@@ -1,10 +1,10 @@
 package io.quorate.embedded;
 
-import static io.quorate.spi.internal.Printable.printable;
+import static io.quorate.internal.Printable.printable;
 
 import io.quorate.embedded.member.Life;
 import io.quorate.embedded.member.Member;
-import io.quorate.embedded.session.EventLane;
+import io.quorate.embedded.session.ClosableEventLoop;
 import io.quorate.embedded.zab.MemberChange;
 import io.quorate.embedded.zab.MemberList;
 import java.util.Queue;
@@ -57,11 +57,11 @@ final class ChangeRequests {
         int ticks;
 
         /** Runs what depends on the request, because that may block. */
-        final EventLane lane;
+        final ClosableEventLoop eventLoop;
 
-        Pending(Request asked, EventLane lane) {
+        Pending(Request asked, ClosableEventLoop eventLoop) {
             this.asked = asked;
-            this.lane = lane;
+            this.eventLoop = eventLoop;
         }
     }
 
@@ -73,11 +73,11 @@ final class ChangeRequests {
     /**
      * Returns a future that completes when the ensemble has the change, or with the reason why the leader refuses it.
      *
-     * @param lane completes the future, and then ends
+     * @param eventLoop completes the future, and then ends
      */
-    CompletableFuture<Void> add(Request asked, EventLane lane) {
+    CompletableFuture<Void> add(Request asked, ClosableEventLoop eventLoop) {
         asked.log().info("{}", asked.text());
-        Pending request = new Pending(asked, lane);
+        Pending request = new Pending(asked, eventLoop);
         all.add(request);
         RuntimeException over = end;
         if (over != null) {
@@ -131,7 +131,7 @@ final class ChangeRequests {
 
     private void end(Pending request, Runnable completion) {
         all.remove(request);
-        request.lane.finish(completion);
+        request.eventLoop.finish(completion);
     }
 
     /** Fails all requests, also later ones, because the member has ended. */

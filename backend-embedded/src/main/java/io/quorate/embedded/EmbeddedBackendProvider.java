@@ -1,10 +1,10 @@
 package io.quorate.embedded;
 
-import static io.quorate.spi.internal.Printable.printable;
+import static io.quorate.internal.Printable.printable;
 
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendProvider;
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.net.URI;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

@@ -46,7 +46,7 @@ import org.slf4j.Logger;
  * }
  * }</pre>
  *
- * <p>One daemon thread drives all members; each durable member has another one for its disk. A few more run the event lanes
+ * <p>One daemon thread drives all members; each durable member has another one for its disk. A few more run the event loops
  * of the sessions, as long as no blocked caller does. Nothing is started before {@link #start()} or the first session. Safe for use by
  * many threads.
  */
@@ -370,7 +370,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
         MemberChange wanted = new MemberChange(kind, id, "", "");
         String text = "the ensemble is asked to " + wanted.describe() + " by " + Requester.ofThisThread();
         CompletableFuture<Void> change = status.changes.add(
-                ChangeRequests.Request.of(log, text, wanted), host.newLane("changes of the members"));
+                ChangeRequests.Request.of(log, text, wanted), host.newEventLoop("changes of the members"));
         EnsembleChanges.await(
                 change, timeout, () -> "the change of member " + id + " is not complete yet: " + status());
     }

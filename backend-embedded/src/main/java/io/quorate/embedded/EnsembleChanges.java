@@ -1,7 +1,7 @@
 package io.quorate.embedded;
 
 import io.quorate.BackendUnavailableException;
-import io.quorate.embedded.session.EventLane;
+import io.quorate.embedded.session.ClosableEventLoop;
 import io.quorate.embedded.transport.PeerAddress;
 import io.quorate.embedded.transport.TcpNetwork;
 import io.quorate.embedded.zab.MemberChange;
@@ -19,7 +19,7 @@ import org.slf4j.Logger;
  * Checks what callers want to change about the members of an ensemble, and waits for it. Safe for use by many threads.
  *
  * @param log gets each request, with its requester and its result
- * @param lanes opens a lane for each change, or fails if the member is closed
+ * @param eventLoops opens an event loop for each change, or fails if the member is closed
  */
 record EnsembleChanges(
         Logger log,
@@ -27,7 +27,7 @@ record EnsembleChanges(
         PeerTrust trust,
         Membership membership,
         Supplier<TcpNetwork> network,
-        Supplier<EventLane> lanes) {
+        Supplier<ClosableEventLoop> eventLoops) {
 
     /** The words of a command: action, id, address, timeout, and perhaps an identity, which may contain spaces. */
     private static final int WORDS = 5;
@@ -45,7 +45,7 @@ record EnsembleChanges(
                 new MemberChange(kind, id, address.isEmpty() && isKnown ? "" : checked(id, address), identity);
         ChangeRequests.Request request =
                 new ChangeRequests.Request(log, text(wanted, requester), present -> prepare(wanted, present));
-        return membership.changes.add(request, lanes.get());
+        return membership.changes.add(request, eventLoops.get());
     }
 
     private String checked(int id, String address) {
@@ -114,7 +114,7 @@ record EnsembleChanges(
             throw new IllegalArgumentException("there is no member " + id + "; the members are " + members);
         }
         MemberChange change = new MemberChange(MemberChange.Kind.REMOVE, id, "", "");
-        return membership.changes.add(ChangeRequests.Request.of(log, text(change, requester), change), lanes.get());
+        return membership.changes.add(ChangeRequests.Request.of(log, text(change, requester), change), eventLoops.get());
     }
 
     private String text(MemberChange change, String requester) {
@@ -140,7 +140,7 @@ record EnsembleChanges(
             Throwable cause = e.getCause() == null ? e : e.getCause();
             throw new IllegalStateException(String.valueOf(cause.getMessage()), e);
         } finally {
-            // After a time-out or an interrupt, the process asks no more; what the leader has recorded stays.
+            // After a timeout or an interrupt, the process asks no more; what the leader has recorded stays.
             boolean unused = change.cancel(false);
         }
     }

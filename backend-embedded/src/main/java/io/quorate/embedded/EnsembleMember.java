@@ -15,7 +15,7 @@ import io.quorate.embedded.zookeeper.PortServer;
 import io.quorate.embedded.zookeeper.PortSettings;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
@@ -108,7 +108,7 @@ public final class EnsembleMember implements AutoCloseable {
                 trust,
                 membership,
                 this::network,
-                () -> host.newLane("changes of member " + id));
+                () -> host.newEventLoop("changes of member " + id));
         this.network = networks.apply(new TcpSettings(
                 cluster,
                 id,

@@ -1,6 +1,6 @@
 package io.quorate.embedded;
 
-import static io.quorate.spi.internal.Printable.printable;
+import static io.quorate.internal.Printable.printable;
 
 import io.quorate.embedded.zab.ZabConfig;
 import java.nio.file.Path;

@@ -12,9 +12,9 @@ import io.quorate.embedded.member.RemovalDelays;
 import io.quorate.embedded.session.ClientSession;
 import io.quorate.embedded.session.EmbeddedBackend;
 import io.quorate.embedded.session.Environment;
-import io.quorate.embedded.session.EventLane;
+import io.quorate.embedded.session.ClosableEventLoop;
 import io.quorate.embedded.session.FrontEnd;
-import io.quorate.embedded.session.LaneThreads;
+import io.quorate.embedded.session.EventLoopThreads;
 import io.quorate.embedded.session.Timers;
 import io.quorate.embedded.transport.Driving;
 import io.quorate.embedded.transport.Network;
@@ -94,8 +94,8 @@ final class Host implements ServedEnsemble {
     private final Supervisor supervisor;
     private final List<MemberSlot> slots = new CopyOnWriteArrayList<>();
     private final EnsembleLoop loop;
-    private final LaneThreads lanes;
-    private final EventLane.Factory eventLanes;
+    private final EventLoopThreads loopThreads;
+    private final ClosableEventLoop.Factory eventLoops;
     private final FrontEnd frontEnd;
     private final boolean isWhole;
     private final Set<EmbeddedBackend> clients = ConcurrentHashMap.newKeySet();
@@ -145,13 +145,13 @@ final class Host implements ServedEnsemble {
         }
         this.ticker = environment.ticker();
         Timers timers = new Timers(ticker, loop::wakeBy);
-        this.lanes = new LaneThreads(timers, loop, Runtime.getRuntime().availableProcessors());
-        this.eventLanes = environment.lanes(lanes);
+        this.loopThreads = new EventLoopThreads(timers, loop, Runtime.getRuntime().availableProcessors());
+        this.eventLoops = environment.eventLoops(loopThreads);
         this.frontEnd = new FrontEnd(
                 () -> reachable,
                 loop::wakeUp,
                 timers,
-                eventLanes,
+                eventLoops,
                 random,
                 options.connectionTimeout(),
                 new HeapBudget(environment.heapBytes(ids.get(0))));
@@ -290,7 +290,7 @@ final class Host implements ServedEnsemble {
             if (!running.isEmpty()) {
                 supervisor.update(running);
             }
-            lanes.tick();
+            loopThreads.tick();
         }
 
         @Override
@@ -304,10 +304,10 @@ final class Host implements ServedEnsemble {
         }
     }
 
-    /** Returns a new lane, which starts the loop. */
-    EventLane newLane(String laneName) {
+    /** Returns a new event loop, which starts the loop. */
+    ClosableEventLoop newEventLoop(String eventLoopName) {
         checkOpen();
-        return eventLanes.open(laneName);
+        return eventLoops.open(eventLoopName);
     }
 
     @Override
@@ -573,7 +573,7 @@ final class Host implements ServedEnsemble {
             try {
                 loop.join(limit);
                 closeNetwork.run();
-                lanes.close(limit);
+                loopThreads.close(limit);
                 return interrupted;
             } catch (InterruptedException e) {
                 interrupted = true;

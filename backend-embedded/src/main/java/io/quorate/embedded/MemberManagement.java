@@ -1,8 +1,8 @@
 package io.quorate.embedded;
 
-import static io.quorate.spi.internal.Printable.printable;
+import static io.quorate.internal.Printable.printable;
 
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.util.HashMap;
 import java.util.Map;
 import javax.management.InstanceAlreadyExistsException;

@@ -1,11 +1,11 @@
 package io.quorate.embedded;
 
-import static io.quorate.spi.internal.Printable.printable;
+import static io.quorate.internal.Printable.printable;
 
 import io.quorate.Bytes;
 import io.quorate.embedded.transport.OwnerOnly;
 import io.quorate.embedded.transport.PeerAddress;
-import io.quorate.spi.internal.PlainText;
+import io.quorate.internal.PlainText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -293,7 +293,7 @@ final class MemberProperties {
                 throw refused(names + "is too long to be the file of a key" + remedy);
             }
             byte[] secret = HexFormat.of()
-                    .parseHex(PlainText.of(Bytes.of(Files.readAllBytes(from))).strip());
+                    .parseHex(PlainText.of(Files.readAllBytes(from)).strip());
             return new MemberSecurity.SharedKey(Bytes.of(secret));
         } catch (NoSuchFileException e) {
             throw new IOException(printable(file + ": " + names + "does not exist" + remedy), e);

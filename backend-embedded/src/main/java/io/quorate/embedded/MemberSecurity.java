@@ -1,7 +1,7 @@
 package io.quorate.embedded;
 
 import io.quorate.Bytes;
-import io.quorate.spi.internal.Printable;
+import io.quorate.internal.Printable;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;

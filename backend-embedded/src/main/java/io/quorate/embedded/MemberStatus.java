@@ -5,7 +5,7 @@ import io.quorate.embedded.member.Life;
 import io.quorate.embedded.member.Member;
 import io.quorate.embedded.zab.RoleName;
 import io.quorate.spi.BackendView;
-import io.quorate.spi.internal.Printable;
+import io.quorate.internal.Printable;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -158,7 +158,7 @@ public record MemberStatus(
     /**
      * How fast a member's disk has made records durable since the member started.
      *
-     * <p>A force is slow if it takes longer than the {@linkplain EnsembleOptions#electionTimeout() election time-out}. A leader whose
+     * <p>A force is slow if it takes longer than the {@linkplain EnsembleOptions#electionTimeout() election timeout}. A leader whose
      * disk takes three times as long steps down.
      *
      * @param forces how often records were made durable; one force (fsync) serves all that wait for it

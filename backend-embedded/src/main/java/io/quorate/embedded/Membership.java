@@ -8,7 +8,7 @@ import io.quorate.embedded.transport.TcpNetwork;
 import io.quorate.embedded.zab.MemberList;
 import io.quorate.embedded.zab.ZabConfig;
 import io.quorate.spi.BackendView;
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -7,7 +7,7 @@ import io.quorate.embedded.transport.PeerSecurity;
 import io.quorate.embedded.transport.TlsFiles;
 import io.quorate.embedded.transport.TlsSecurity;
 import io.quorate.embedded.zab.MemberList;
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.io.IOException;
 import java.net.UnknownHostException;
 import java.security.SecureRandom;

@@ -6,7 +6,7 @@ import io.quorate.Key;
 import io.quorate.embedded.session.Environment;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.Logger;
 import org.slf4j.helpers.NOPLogger;

@@ -1,7 +1,7 @@
 package io.quorate.embedded;
 
 import static io.quorate.embedded.EnsembleOptions.check;
-import static io.quorate.spi.internal.Printable.printable;
+import static io.quorate.internal.Printable.printable;
 
 import io.quorate.embedded.member.RemovalDelays;
 import io.quorate.embedded.zookeeper.PortAccess;

@@ -6,7 +6,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import com.tngtech.archunit.core.domain.JavaClass;
 import io.quorate.architecture.testing.ArchitectureContract;
 import io.quorate.architecture.testing.ArchitectureRules;
-import io.quorate.spi.internal.Printable;
+import io.quorate.internal.Printable;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +26,7 @@ final class ArchitectureTest extends ArchitectureContract {
     private static final Set<String> THREAD_OWNERS = Set.of(
             "io.quorate.embedded.member.EnsembleLoop",
             "io.quorate.embedded.member.StorageThreads",
-            "io.quorate.embedded.session.LaneThreads",
+            "io.quorate.embedded.session.EventLoopThreads",
             "io.quorate.embedded.transport.TransportThreads",
             "io.quorate.embedded.zookeeper.PortServer");
     private static final Set<String> RANDOM_SOURCES = Set.of(

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
 import io.quorate.lock.DistributedLock;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -246,7 +246,7 @@ final class EmbeddedFixture implements BackendFixture {
     @Override
     public Set<String> clientThreads() {
         Set<String> threads = new TreeSet<>();
-        backends.forEach(client -> client.lanes().forEach(lane -> threads.add(lane.name())));
+        backends.forEach(client -> client.eventLoops().forEach(eventLoop -> threads.add(eventLoop.name())));
         return threads;
     }
 

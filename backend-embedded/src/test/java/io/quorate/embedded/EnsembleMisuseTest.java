@@ -299,7 +299,7 @@ final class EnsembleMisuseTest {
 
     @Test
     @SuppressWarnings("try") // Closing early is what the test is about.
-    void sessionOfABackendWhoseEnsembleCannotStartFailsOnItsLane() throws IOException {
+    void sessionOfABackendWhoseEnsembleCannotStartFailsOnItsEventLoop() throws IOException {
         Path file = Files.writeString(parent.resolve("file"), "x");
         try (Backend backend = new EmbeddedBackendProvider().create(URI.create("embedded:" + file))) {
             AtomicReference<String> thread = new AtomicReference<>();

@@ -3,7 +3,7 @@ package io.quorate.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.testing.RecipeContract;
 import java.time.Duration;
 import java.util.List;

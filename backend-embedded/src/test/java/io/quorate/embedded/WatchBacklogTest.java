@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Watches on a lane that does not keep up get merged batches. */
+/** Watches on an event loop that does not keep up get merged batches. */
 @Timeout(60)
 final class WatchBacklogTest {
 
@@ -108,7 +108,7 @@ final class WatchBacklogTest {
     }
 
     @Test
-    void watchesOfABlockedLaneAreBroughtToTheNewestStateByFewBatches() throws InterruptedException {
+    void watchesOfABlockedEventLoopAreBroughtToTheNewestStateByFewBatches() throws InterruptedException {
         create();
         View early = new View();
         View alike = new View();
@@ -191,7 +191,7 @@ final class WatchBacklogTest {
 
     private void block(CountDownLatch until) throws InterruptedException {
         CountDownLatch blocked = new CountDownLatch(1);
-        watching.scheduler().execute(() -> {
+        watching.eventLoop().execute(() -> {
             blocked.countDown();
             try {
                 boolean unused = until.await(50, TimeUnit.SECONDS);

@@ -59,7 +59,7 @@ final class ZooKeeperPortTest {
         return socket;
     }
 
-    /** Sends what the client sends first, and returns the response: protocol, time-out, session, password. */
+    /** Sends what the client sends first, and returns the response: protocol, timeout, session, password. */
     private byte[] handshake(Socket socket, long seen, long session, byte[] password, boolean withReadOnly)
             throws IOException {
         ByteBuffer request = ByteBuffer.allocate(4 + HANDSHAKE_BYTES + (withReadOnly ? 1 : 0))

@@ -34,7 +34,7 @@ final class CommitOperation extends SlottedWrite {
     CommitOperation(SessionContext context, Commit commit) {
         super(context);
         this.commit = commit;
-        this.result = new OperationFuture<>(context.lane(), this::abandoned);
+        this.result = new OperationFuture<>(context.eventLoop(), this::abandoned);
         this.expected = new ExpectedRevisions(context);
         this.parents = new MissingParents(context);
         commit.ops().forEach(op -> writes.add(path(op)));

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.primitives.Ints;
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -52,7 +52,7 @@ final class Connection {
         ZKClientConfig client = clientConfig(config, builder.getZkClientConfig());
         handle = new PinnedHandle(builder.getZookeeperFactory(), watcher);
         curator = builder.sessionTimeoutMs(millis(sessionTimeout))
-                // Curator logs a warning if it is longer than the session time-out. Opening has a time-out of its own.
+                // Curator logs a warning if it is longer than the session timeout. Opening has a timeout of its own.
                 .connectionTimeoutMs(Math.min(millis(config.connectionTimeout()), millis(sessionTimeout)))
                 .waitForShutdownTimeoutMs(millis(config.connectionTimeout()))
                 .maxCloseWaitMs(millis(config.connectionTimeout()))
@@ -135,7 +135,7 @@ final class Connection {
         return requireNonNull(handle.zooKeeper, "not started");
     }
 
-    /** Ends the session if a server answers within the connection time-out, and joins the threads. */
+    /** Ends the session if a server answers within the connection timeout, and joins the threads. */
     private void close() {
         curator.close();
         for (Thread thread : threads) {
@@ -179,7 +179,7 @@ final class Connection {
     /**
      * Creates one handle, and passes its events to the adapter before Curator reacts.
      *
-     * <p>Curator does not receive disconnections. If one lasts for a session time-out by its own clock, it would inject an expiry
+     * <p>Curator does not receive disconnections. If one lasts for a session timeout by its own clock, it would inject an expiry
      * into the handle, which cannot be switched off. Only the servers decide whether a session has expired, and after an outage of
      * the whole ensemble they keep it alive. Curator does not receive expiries either, because it would create a new handle.
      */

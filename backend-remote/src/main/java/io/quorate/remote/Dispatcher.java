@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the open operations of a session in issue order, sends them again after a reconnection, and keeps operations on one key in
- * order. Confined to the lane.
+ * order. Confined to the event loop.
  *
  * <p><b>Order.</b> ZooKeeper executes the requests of one connection in order, so operations can be sent without waiting for each
  * other. A later operation could still overtake an earlier one on the same key in three cases:

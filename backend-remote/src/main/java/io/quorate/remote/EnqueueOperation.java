@@ -100,7 +100,7 @@ final class EnqueueOperation extends SlottedWrite {
         this.label = label;
         this.value = value == null ? null : value.toByteArray();
         this.listsAhead = listsAhead;
-        this.result = new OperationFuture<>(context.lane(), this::abandoned);
+        this.result = new OperationFuture<>(context.eventLoop(), this::abandoned);
         this.prefix = newPrefix();
     }
 
@@ -277,7 +277,7 @@ final class EnqueueOperation extends SlottedWrite {
                 delete(ended);
             } else {
                 pausing = true;
-                context.lane().schedule(this::resume, PAUSE);
+                context.eventLoop().schedule(this::resume, PAUSE);
             }
         });
     }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * key was observed, no key of the stripe has been created since. A key that exists is then the observed one. Names of tickets are
  * never used again and need no stripe. Other programs do not write the stripes; see {@link ExpectedRevisions}.
  *
- * <p>Observations are kept for a limited number of keys. The least recently used are dropped first. Confined to the lane.
+ * <p>Observations are kept for a limited number of keys. The least recently used are dropped first. Confined to the event loop.
  */
 final class IncarnationStripes {
 

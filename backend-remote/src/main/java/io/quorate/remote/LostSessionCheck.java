@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
  * no such server, and ZooKeeper's client tries for ever.
  *
  * <p>This check asks the leader for its newest transaction. The session is lost if that is older than one that the session has seen,
- * or if the leader has led for so long that it must have expired the session. Confined to the lane.
+ * or if the leader has led for so long that it must have expired the session. Confined to the event loop.
  */
 final class LostSessionCheck {
 
-    private final Lane lane;
+    private final SessionEventLoop eventLoop;
     private final Ticker ticker;
     private final Duration timeout;
     private final Servers servers;
@@ -37,19 +37,19 @@ final class LostSessionCheck {
     /**
      * Creates it.
      *
-     * @param timeout the session's time-out
+     * @param timeout the session's timeout
      * @param servers the servers to ask
      * @param newestSeen the newest transaction that the session is known to have seen
-     * @param whenLost receives the reason, on the lane, at most once for each suspension
+     * @param whenLost receives the reason, on the event loop, at most once for each suspension
      */
     LostSessionCheck(
-            Lane lane,
+            SessionEventLoop eventLoop,
             Ticker ticker,
             Duration timeout,
             Servers servers,
             LongSupplier newestSeen,
             Consumer<String> whenLost) {
-        this.lane = lane;
+        this.eventLoop = eventLoop;
         this.ticker = ticker;
         this.timeout = timeout;
         this.servers = servers;
@@ -73,7 +73,7 @@ final class LostSessionCheck {
     }
 
     private void askLater() {
-        timer = lane.schedule(this::ask, timeout.dividedBy(6));
+        timer = eventLoop.schedule(this::ask, timeout.dividedBy(6));
     }
 
     private void ask() {
@@ -84,7 +84,7 @@ final class LostSessionCheck {
         } catch (RejectedExecutionException closed) {
             return;
         }
-        CompletableFuture<?> unused = answers.thenAccept(statuses -> lane.post(() -> {
+        CompletableFuture<?> unused = answers.thenAccept(statuses -> eventLoop.post(() -> {
             if (current == suspension) {
                 answered(statuses);
             }
@@ -110,7 +110,7 @@ final class LostSessionCheck {
                     newest,
                     newestSeen.getAsLong()));
         } else if (isLeaderKnown && now - leaderSince > timeout.multipliedBy(2).toNanos()) {
-            whenLost.accept("the servers have had a leader for two session time-outs and still refuse its connection");
+            whenLost.accept("the servers have had a leader for two session timeouts and still refuse its connection");
         } else {
             askLater();
         }

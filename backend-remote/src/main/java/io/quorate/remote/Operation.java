@@ -8,7 +8,7 @@ import java.util.Set;
 import org.apache.zookeeper.Op;
 
 /**
- * An operation of a session, from the call until its result is known. All methods run on the lane.
+ * An operation of a session, from the call until its result is known. All methods run on the event loop.
  *
  * <p>An operation survives disconnections: {@link #send()} sends its next requests, and is called again after each reconnection
  * while the operation is open. Replies that belong to an earlier connection never reach it (see {@link Requests}).

@@ -3,19 +3,19 @@ package io.quorate.remote;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The future of an operation. It notifies the operation when the caller completes it, by cancelling or by a time-out. */
+/** The future of an operation. It notifies the operation when the caller completes it, by cancelling or by a timeout. */
 final class OperationFuture<T extends @Nullable Object> extends CompletableFuture<T> {
 
-    private final Lane lane;
+    private final SessionEventLoop eventLoop;
     private final Runnable whenAbandoned;
 
     /**
      * Creates it.
      *
-     * @param whenAbandoned runs on the lane after the caller has completed the future
+     * @param whenAbandoned runs on the event loop after the caller has completed the future
      */
-    OperationFuture(Lane lane, Runnable whenAbandoned) {
-        this.lane = lane;
+    OperationFuture(SessionEventLoop eventLoop, Runnable whenAbandoned) {
+        this.eventLoop = eventLoop;
         this.whenAbandoned = whenAbandoned;
     }
 
@@ -51,7 +51,7 @@ final class OperationFuture<T extends @Nullable Object> extends CompletableFutur
 
     private boolean abandon(boolean isFirst) {
         if (isFirst) {
-            lane.post(whenAbandoned);
+            eventLoop.post(whenAbandoned);
         }
         return isFirst;
     }

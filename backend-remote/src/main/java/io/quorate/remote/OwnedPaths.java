@@ -2,7 +2,7 @@ package io.quorate.remote;
 
 import io.quorate.BackendUnavailableException;
 import io.quorate.QuorateException;
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.apache.zookeeper.KeeperException.Code;
@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Limits the total size of the paths of a session's ephemeral nodes. Confined to the lane.
+ * Limits the total size of the paths of a session's ephemeral nodes. Confined to the event loop.
  *
  * <p>The transaction that ends a session names them all. A server writes it whatever its size, but by default reads only twice its
  * {@code jute.maxbuffer}, and then cannot start again (ZOOKEEPER-4306).

@@ -79,7 +79,7 @@ final class QueueWatch extends ServedWatch {
         if (!reading && !flushing) {
             // Events that have arrived together with this one are delivered together with it.
             flushing = true;
-            context.lane().post(this::flush);
+            context.eventLoop().post(this::flush);
         }
     }
 

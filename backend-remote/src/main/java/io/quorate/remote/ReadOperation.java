@@ -22,7 +22,7 @@ abstract class ReadOperation<T> extends Operation {
         this.context = context;
         this.mode = mode;
         this.mark = context.renewal().mark();
-        this.result = new OperationFuture<>(context.lane(), this::abandoned);
+        this.result = new OperationFuture<>(context.eventLoop(), this::abandoned);
     }
 
     final CompletableFuture<T> future() {

@@ -9,24 +9,24 @@ import java.util.Set;
  * Removals of tickets that are ready to be sent.
  *
  * <p>ZooKeeper forces each transaction to its disks. A client that releases a lock and acquires one again therefore sends both in one
- * transaction: the next write takes the removals with it. They never wait for a write that may not come, but leave as soon as the lane has
- * run the tasks that it already had. Confined to the lane.
+ * transaction: the next write takes the removals with it. They never wait for a write that may not come, but leave as soon as the event loop has
+ * run the tasks that it already had. Confined to the event loop.
  */
 final class Removals {
 
-    private final Lane lane;
+    private final SessionEventLoop eventLoop;
     private final Dispatcher dispatcher;
     private final Set<TicketRemoval> ready = new LinkedHashSet<>();
 
-    Removals(Lane lane, Dispatcher dispatcher) {
-        this.lane = lane;
+    Removals(SessionEventLoop eventLoop, Dispatcher dispatcher) {
+        this.eventLoop = eventLoop;
         this.dispatcher = dispatcher;
     }
 
     /** Adds a removal, which {@link #take} returns or {@link TicketRemoval#sendAlone} sends. */
     void add(TicketRemoval removal) {
         if (ready.isEmpty()) {
-            lane.post(this::send);
+            eventLoop.post(this::send);
         }
         ready.add(removal);
     }

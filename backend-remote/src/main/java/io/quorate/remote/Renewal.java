@@ -3,7 +3,7 @@ package io.quorate.remote;
 import io.quorate.QuorateException;
 import io.quorate.Subscription;
 import io.quorate.spi.Ticker;
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 /**
  * Writes to slot 0 of the session at regular intervals. These writes prove that the session is alive, and make reads linearizable.
  *
- * <p><b>Proof.</b> Let T be the negotiated session time-out. If a quorum has confirmed a write that this session sent at {@code tSend},
+ * <p><b>Proof.</b> Let T be the negotiated session timeout. If a quorum has confirmed a write that this session sent at {@code tSend},
  * the leader accepted it after {@code tSend}, while it considered the session alive. The session may nevertheless expire earlier than T
  * after that, because the write does not renew the session at the leader. The follower does: in each reply to the leader's pings, every
  * half tick, it names the sessions that were active since the last one. These replies and the forwarded write travel on one ordered
@@ -31,14 +31,14 @@ import org.slf4j.Logger;
  * epsilon allow for different clock rates and for a leader that pings late. A new leader gives every session a full T. An isolated
  * follower still answers the pings of its clients, so pings prove nothing.
  *
- * <p>This assumes the default ratio of tick and minimum time-out, a leader that pings its followers at most T/12 late, and clock rates
+ * <p>This assumes the default ratio of tick and minimum timeout, a leader that pings its followers at most T/12 late, and clock rates
  * that differ by less than 1 %.
  *
  * <p><b>Barriers.</b> A read that follows a write on the same connection is served after that write was applied. A write, even one that
  * fails, is applied only after a quorum has accepted it. The state that is read is therefore at least as new as the moment at which the
  * write was sent. ZooKeeper's {@code sync} does not ensure this: a deposed leader that does not know it yet answers it without a quorum.
  *
- * <p>The writes are unconditional, so that they can be repeated. Confined to the lane unless stated otherwise.
+ * <p>The writes are unconditional, so that they can be repeated. Confined to the event loop unless stated otherwise.
  */
 final class Renewal {
 
@@ -52,7 +52,7 @@ final class Renewal {
     private final IncarnationStripes stripes;
     private final String path;
     private final List<ACL> acl;
-    private final Lane lane;
+    private final SessionEventLoop eventLoop;
     private final Dispatcher dispatcher;
     private final Requests requests;
     private final Ticker ticker;
@@ -98,7 +98,7 @@ final class Renewal {
             List<ACL> acl,
             Duration timeout,
             Ticker ticker,
-            Lane lane,
+            SessionEventLoop eventLoop,
             Dispatcher dispatcher,
             Requests requests) {
         this.layout = layout;
@@ -106,7 +106,7 @@ final class Renewal {
         this.path = layout.slot(session, 0);
         this.acl = acl;
         this.ticker = ticker;
-        this.lane = lane;
+        this.eventLoop = eventLoop;
         this.dispatcher = dispatcher;
         this.requests = requests;
         long nanos = timeout.toNanos();
@@ -179,7 +179,7 @@ final class Renewal {
         }
         if (dispatcher.isConnected()) {
             long due = Math.max(0, lastProofSent + intervalNanos - ticker.nanos());
-            timer = lane.schedule(this::renew, Duration.ofNanos(due));
+            timer = eventLoop.schedule(this::renew, Duration.ofNanos(due));
         }
     }
 
@@ -188,7 +188,7 @@ final class Renewal {
             write();
         }
         if (dispatcher.isConnected()) {
-            timer = lane.schedule(this::renew, Duration.ofNanos(intervalNanos));
+            timer = eventLoop.schedule(this::renew, Duration.ofNanos(intervalNanos));
         }
     }
 

@@ -3,7 +3,7 @@ package io.quorate.remote;
 import com.google.common.io.ByteStreams;
 import com.google.common.io.CountingOutputStream;
 import io.quorate.spi.Ticker;
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -17,7 +17,7 @@ import org.apache.zookeeper.ZooKeeper;
 import org.slf4j.Logger;
 
 /**
- * Finds out whether a request is too large for the servers. Confined to the lane.
+ * Finds out whether a request is too large for the servers. Confined to the event loop.
  *
  * <p>A server closes the connection if a request exceeds its {@code jute.maxbuffer}, which looks like any other connection loss.
  * After a large request was lost, large requests therefore wait for a test: an empty probe shows that the new connection works, and
@@ -45,7 +45,7 @@ final class RequestLimit {
     private static final int PROBE_OVERHEAD = PROBE_PATH.length() + 3 * Integer.BYTES;
 
     private final ZooKeeper zooKeeper;
-    private final Lane lane;
+    private final SessionEventLoop eventLoop;
     private final Ticker ticker;
 
     /** The size under test; 0 if there is none. */
@@ -56,9 +56,9 @@ final class RequestLimit {
     private int refused = Integer.MAX_VALUE;
     private long refusedAt;
 
-    RequestLimit(ZooKeeper zooKeeper, Lane lane, Ticker ticker) {
+    RequestLimit(ZooKeeper zooKeeper, SessionEventLoop eventLoop, Ticker ticker) {
         this.zooKeeper = zooKeeper;
-        this.lane = lane;
+        this.eventLoop = eventLoop;
         this.ticker = ticker;
     }
 
@@ -134,7 +134,7 @@ final class RequestLimit {
                 PROBE_PATH,
                 new byte[bytes - PROBE_OVERHEAD],
                 IncarnationStripes.NO_VERSION,
-                (rc, path, context, stat) -> lane.post(() -> answered.accept(rc != Code.CONNECTIONLOSS.intValue())),
+                (rc, path, context, stat) -> eventLoop.post(() -> answered.accept(rc != Code.CONNECTIONLOSS.intValue())),
                 null);
     }
 }

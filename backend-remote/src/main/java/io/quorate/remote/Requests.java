@@ -16,10 +16,10 @@ import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the requests of one session to ZooKeeper. Called on the lane; replies arrive on the lane, in the order of the server.
+ * Sends the requests of one session to ZooKeeper. Called on the event loop; replies arrive on the event loop, in the order of the server.
  *
  * <p>ZooKeeper's client delivers replies and watch events on one thread, in the order in which the server sent them. Each is
- * passed to the lane as it arrives, which keeps the order. A reply reaches its operation only if the operation is still open and
+ * passed to the event loop as it arrives, which keeps the order. A reply reaches its operation only if the operation is still open and
  * the connection is still the one that carried the request. The loss of a connection is not a reply, because the operation is
  * sent again after the reconnection.
  */
@@ -36,7 +36,7 @@ final class Requests {
     }
 
     private final ZooKeeper zooKeeper;
-    private final Lane lane;
+    private final SessionEventLoop eventLoop;
     private final Dispatcher dispatcher;
     private final RequestLimit limit;
     private final Runnable whenExpired;
@@ -46,10 +46,10 @@ final class Requests {
      *
      * @param whenExpired runs when a server reports that the session has expired
      */
-    Requests(ZooKeeper zooKeeper, Lane lane, Dispatcher dispatcher, Ticker ticker, Runnable whenExpired) {
-        this.limit = new RequestLimit(zooKeeper, lane, ticker);
+    Requests(ZooKeeper zooKeeper, SessionEventLoop eventLoop, Dispatcher dispatcher, Ticker ticker, Runnable whenExpired) {
+        this.limit = new RequestLimit(zooKeeper, eventLoop, ticker);
         this.zooKeeper = zooKeeper;
-        this.lane = lane;
+        this.eventLoop = eventLoop;
         this.dispatcher = dispatcher;
         this.whenExpired = whenExpired;
     }
@@ -71,7 +71,7 @@ final class Requests {
                 ops,
                 (rc, path, context, results) -> {
                     if (rc == Code.CONNECTIONLOSS.intValue()) {
-                        lane.post(() -> limit.lost(bytes));
+                        eventLoop.post(() -> limit.lost(bytes));
                     }
                     deliver(op, epoch, rc, code -> {
                         boolean perOperation = results != null && !results.isEmpty();
@@ -185,7 +185,7 @@ final class Requests {
     }
 
     private void deliver(long epoch, int rc, Consumer<Code> reply) {
-        lane.post(() -> {
+        eventLoop.post(() -> {
             if (dispatcher.epoch() != epoch) {
                 return;
             }
@@ -210,7 +210,7 @@ final class Requests {
             return;
         }
         op.resendEpoch = epoch;
-        lane.schedule(
+        eventLoop.schedule(
                 () -> {
                     if (!op.done && dispatcher.epoch() == epoch) {
                         op.resendEpoch = -1;

@@ -5,7 +5,7 @@ import io.quorate.QuorateException;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
 import io.quorate.spi.WatchListener;
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.util.List;
 import org.apache.zookeeper.KeeperException.Code;
 import org.slf4j.Logger;
@@ -134,10 +134,10 @@ abstract class ServedWatch extends Operation implements WatchRegistry.Target, Wa
     @Override
     public final void close() {
         closed = true;
-        if (context.lane().isOnLane()) {
+        if (context.eventLoop().inEventLoop()) {
             closeNow();
         } else {
-            context.lane().post(this::closeNow);
+            context.eventLoop().post(this::closeNow);
         }
     }
 

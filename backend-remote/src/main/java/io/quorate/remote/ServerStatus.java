@@ -6,7 +6,7 @@ import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
 import io.quorate.spi.BackendView.Member;
 import io.quorate.spi.BackendView.Role;
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

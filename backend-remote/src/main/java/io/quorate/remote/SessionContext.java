@@ -13,7 +13,7 @@ record SessionContext(
         List<ACL> acl,
         int maxRequestBytes,
         Ticker ticker,
-        Lane lane,
+        SessionEventLoop eventLoop,
         Dispatcher dispatcher,
         Requests requests,
         Renewal renewal,

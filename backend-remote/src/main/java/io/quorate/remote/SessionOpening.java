@@ -9,7 +9,7 @@ import io.quorate.Subscription;
 import io.quorate.spi.Capabilities;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -43,7 +43,7 @@ final class SessionOpening implements Watcher {
     private final SessionOptions options;
     private final Servers servers;
     private final Consumer<SessionOpening> whenOver;
-    private final Lane lane;
+    private final SessionEventLoop eventLoop;
     private final Dispatcher dispatcher = new Dispatcher();
     private final OperationFuture<Session> result;
     private @Nullable Connection connection;
@@ -69,24 +69,24 @@ final class SessionOpening implements Watcher {
         this.options = options;
         this.servers = servers;
         this.whenOver = whenOver;
-        this.lane = new Lane(config.ticker());
-        this.result = new OperationFuture<>(lane, this::abandoned);
+        this.eventLoop = new SessionEventLoop(config.ticker());
+        this.result = new OperationFuture<>(eventLoop, this::abandoned);
     }
 
     CompletableFuture<Session> start() {
-        lane.execute(this::connect);
+        eventLoop.execute(this::connect);
         return result;
     }
 
     private void connect() {
-        timer = lane.schedule(this::timedOut, config.connectionTimeout());
+        timer = eventLoop.schedule(this::timedOut, config.connectionTimeout());
         try {
             Connection made = new Connection(config, options.timeout(), this);
             connection = made;
             made.start();
             if (config.curator() == null) {
                 CompletableFuture<?> unused =
-                        servers.unresolved().thenAccept(unknown -> lane.post(() -> unresolved(unknown)));
+                        servers.unresolved().thenAccept(unknown -> eventLoop.post(() -> unresolved(unknown)));
             }
         } catch (RejectedExecutionException closed) {
             log.debug("The backend was closed while a session was opened");
@@ -100,7 +100,7 @@ final class SessionOpening implements Watcher {
     @Override
     public void process(WatchedEvent event) {
         if (event.getType() == Event.EventType.None) {
-            lane.post(() -> changed(event.getState()));
+            eventLoop.post(() -> changed(event.getState()));
         }
     }
 
@@ -160,12 +160,12 @@ final class SessionOpening implements Watcher {
     private void prepare() {
         ZooKeeper zooKeeper = connection().zooKeeper();
         SessionId id = new SessionId(zooKeeper.getSessionId());
-        lane.rename("quorate-lane-" + id);
+        eventLoop.rename("quorate-event loop-" + id);
         Duration granted = Duration.ofMillis(zooKeeper.getSessionTimeout());
         PathMapping paths = new PathMapping(config.namespace(), options.namespace());
         List<ACL> acl = config.acl();
         Layout layout = new Layout(paths.privateRoot(), acl);
-        Requests requests = new Requests(zooKeeper, lane, dispatcher, config.ticker(), this::expired);
+        Requests requests = new Requests(zooKeeper, eventLoop, dispatcher, config.ticker(), this::expired);
         IncarnationStripes stripes = new IncarnationStripes(layout);
         SessionContext made = new SessionContext(
                 id,
@@ -174,15 +174,15 @@ final class SessionOpening implements Watcher {
                 acl,
                 config.maxRequestBytes(),
                 config.ticker(),
-                lane,
+                eventLoop,
                 dispatcher,
                 requests,
-                new Renewal(layout, stripes, id.value(), acl, granted, config.ticker(), lane, dispatcher, requests),
+                new Renewal(layout, stripes, id.value(), acl, granted, config.ticker(), eventLoop, dispatcher, requests),
                 new SlotPool(layout, id.value(), acl, dispatcher),
-                new Removals(lane, dispatcher),
+                new Removals(eventLoop, dispatcher),
                 new OwnedPaths(dispatcher, requests, config.maxRequestBytes()),
                 stripes,
-                new WatchRegistry(lane, dispatcher, requests));
+                new WatchRegistry(eventLoop, dispatcher, requests));
         context = made;
         dispatcher.connected();
         dispatcher.submit(new Preparation(made, granted));
@@ -314,7 +314,7 @@ final class SessionOpening implements Watcher {
             connection.closeOnThread("quorate-close", () -> whenOver.accept(this));
         }
         result.fail(failure);
-        lane.terminate();
+        eventLoop.terminate();
     }
 
     private void stopTimer() {
@@ -335,7 +335,7 @@ final class SessionOpening implements Watcher {
     void startClosing() {
         ZooKeeperSession opened = session;
         if (opened == null) {
-            lane.post(this::abandoned);
+            eventLoop.post(this::abandoned);
         } else {
             opened.startClosing();
         }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * fails.
  *
  * <p>Commits in flight use different slots, so that the failure of one does not affect the others. The slot that became free last is
- * used first, so that there are normally one or two. Confined to the lane.
+ * used first, so that there are normally one or two. Confined to the event loop.
  */
 final class SlotPool {
 

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * companions}, which are read along. The events of one commit arrive one by one, and the request then covers those that are still under way.
  *
  * <p>The revision of the state is the largest zxid of all changes in events and nodes. A node also contains the zxid of the last deletion
- * below it, which is the only trace of entries that were deleted before the watch was set. Confined to the lane.
+ * below it, which is the only trace of entries that were deleted before the watch was set. Confined to the event loop.
  */
 final class SubtreeReader {
 
@@ -135,7 +135,7 @@ final class SubtreeReader {
         if (outstanding == 0 && !settling) {
             // Events that have arrived together with this one join the same request.
             settling = true;
-            context.lane().post(() -> {
+            context.eventLoop().post(() -> {
                 settling = false;
                 settle();
             });

@@ -1,7 +1,7 @@
 package io.quorate.remote;
 
 import io.quorate.QuorateException;
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +25,7 @@ final class TicketRemoval extends Operation {
     TicketRemoval(SessionContext context, String path) {
         this.context = context;
         this.path = path;
-        this.result = new OperationFuture<>(context.lane(), () -> {});
+        this.result = new OperationFuture<>(context.eventLoop(), () -> {});
     }
 
     CompletableFuture<Void> future() {
@@ -102,7 +102,7 @@ final class TicketRemoval extends Operation {
         }
         log.warn("ZooKeeper answers {} to the removal of {}; the removal is repeated", code, path);
         decisive = false;
-        context.lane().schedule(this::retry, PAUSE);
+        context.eventLoop().schedule(this::retry, PAUSE);
     }
 
     private void retry() {

@@ -1,6 +1,6 @@
 package io.quorate.remote;
 
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -25,7 +25,7 @@ import org.slf4j.Logger;
  * removes all watches of this connection on the node, because the request that names one watcher leaves it on the server.
  *
  * <p>Events go to the targets at the node and above it. A reply about a node waits while one of its targets has undelivered changes.
- * Confined to the lane, except for {@link #process}.
+ * Confined to the event loop, except for {@link #process}.
  */
 final class WatchRegistry implements Watcher {
 
@@ -102,7 +102,7 @@ final class WatchRegistry implements Watcher {
         }
     }
 
-    private final Lane lane;
+    private final SessionEventLoop eventLoop;
     private final Dispatcher dispatcher;
     private final Requests requests;
     private final Map<String, Node> nodes = new HashMap<>();
@@ -112,8 +112,8 @@ final class WatchRegistry implements Watcher {
     /** The unsettled targets that have delivered their first batch and may have to deliver another one. */
     private final Set<Target> owing = new LinkedHashSet<>();
 
-    WatchRegistry(Lane lane, Dispatcher dispatcher, Requests requests) {
-        this.lane = lane;
+    WatchRegistry(SessionEventLoop eventLoop, Dispatcher dispatcher, Requests requests) {
+        this.eventLoop = eventLoop;
         this.dispatcher = dispatcher;
         this.requests = requests;
     }
@@ -127,8 +127,8 @@ final class WatchRegistry implements Watcher {
         }
         long zxid = event.getZxid();
         switch (event.getType()) {
-            case NodeCreated, NodeDataChanged -> lane.post(() -> route(true, path, zxid));
-            case NodeDeleted -> lane.post(() -> route(false, path, zxid));
+            case NodeCreated, NodeDataChanged -> eventLoop.post(() -> route(true, path, zxid));
+            case NodeDeleted -> eventLoop.post(() -> route(false, path, zxid));
             default -> log.trace("Ignored: {}", event);
         }
     }
@@ -225,7 +225,7 @@ final class WatchRegistry implements Watcher {
     private void remove(String path) {
         requests.removeWatches(path, code -> {
             if (code == Code.THROTTLEDOP) {
-                lane.schedule(() -> removeAgain(path), Requests.THROTTLED_PAUSE);
+                eventLoop.schedule(() -> removeAgain(path), Requests.THROTTLED_PAUSE);
             } else {
                 removing.remove(path);
             }

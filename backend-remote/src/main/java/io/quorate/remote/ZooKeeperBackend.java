@@ -104,7 +104,7 @@ public final class ZooKeeperBackend implements Backend {
     public void close() {
         closed = true;
         List<SessionOpening> all = List.copyOf(sessions);
-        // All at once, so that a service that does not answer costs one time-out and not one per session.
+        // All at once, so that a service that does not answer costs one timeout and not one per session.
         all.forEach(SessionOpening::startClosing);
         all.forEach(SessionOpening::close);
         servers.close();

@@ -1,13 +1,13 @@
 package io.quorate.remote;
 
-import static io.quorate.spi.internal.Printable.printable;
+import static io.quorate.internal.Printable.printable;
 
 import com.google.common.collect.ImmutableSortedMap;
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendProvider;
-import io.quorate.spi.internal.Durations;
+import io.quorate.internal.Durations;
 import java.net.URI;
 import java.time.DateTimeException;
 import java.time.Duration;

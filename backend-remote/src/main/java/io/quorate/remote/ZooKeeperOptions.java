@@ -8,7 +8,7 @@ import io.quorate.Bytes;
 import io.quorate.Key;
 import io.quorate.spi.Capabilities;
 import io.quorate.spi.Ticker;
-import io.quorate.spi.internal.Printable;
+import io.quorate.internal.Printable;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -397,14 +397,14 @@ public final class ZooKeeperOptions {
             return this;
         }
 
-        /** Sets the shortest session time-out that the servers grant; twice their {@code tickTime} unless they are configured otherwise. */
+        /** Sets the shortest session timeout that the servers grant; twice their {@code tickTime} unless they are configured otherwise. */
         public Builder minSessionTimeout(Duration value) {
             this.minSessionTimeout = value;
             return this;
         }
 
         /**
-         * Sets the longest session time-out that the servers grant; twenty times their {@code tickTime} unless they are configured
+         * Sets the longest session timeout that the servers grant; twenty times their {@code tickTime} unless they are configured
          * otherwise.
          */
         public Builder maxSessionTimeout(Duration value) {
@@ -414,7 +414,7 @@ public final class ZooKeeperOptions {
 
         /**
          * Sets the source of the builder of each session's Curator client. Choose connection, ensemble, authentication and thread
-         * factory there. The adapter sets what it relies on afterwards: time-outs, retry policy, no read-only mode, no ensemble
+         * factory there. The adapter sets what it relies on afterwards: timeouts, retry policy, no read-only mode, no ensemble
          * tracker. For the questions about the status of the servers, it takes the {@code ZKClientConfig} of one more builder.
          */
         public Builder curator(Supplier<CuratorFrameworkFactory.Builder> value) {

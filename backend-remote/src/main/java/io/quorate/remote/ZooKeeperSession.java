@@ -1,6 +1,6 @@
 package io.quorate.remote;
 
-import static io.quorate.spi.internal.Printable.printable;
+import static io.quorate.internal.Printable.printable;
 
 import io.quorate.Bytes;
 import io.quorate.Commit;
@@ -19,7 +19,7 @@ import io.quorate.TooLargeException;
 import io.quorate.spi.Capabilities;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
-import io.quorate.spi.Scheduler;
+import io.quorate.spi.EventLoop;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.SessionState;
@@ -29,7 +29,7 @@ import io.quorate.spi.Ticket;
 import io.quorate.spi.TicketName;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchListener;
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -45,9 +45,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * A session on ZooKeeper. Checks the arguments of operations, passes the operations to the lane, and follows the connection.
+ * A session on ZooKeeper. Checks the arguments of operations, passes the operations to the event loop, and follows the connection.
  *
- * <p>The lane owns all state except the volatile fields. A separate thread closes the connection, because it has to wait for a reply and
+ * <p>The event loop owns all state except the volatile fields. A separate thread closes the connection, because it has to wait for a reply and
  * for ZooKeeper's threads.
  */
 final class ZooKeeperSession implements Session {
@@ -67,7 +67,7 @@ final class ZooKeeperSession implements Session {
     private volatile boolean closing;
     private volatile @Nullable Thread closer;
 
-    /** Whether the session closes as soon as no operation is in flight. Confined to the lane. */
+    /** Whether the session closes as soon as no operation is in flight. Confined to the event loop. */
     private boolean draining;
 
     ZooKeeperSession(
@@ -84,7 +84,7 @@ final class ZooKeeperSession implements Session {
         this.connection = connection;
         this.closeTimeout = closeTimeout;
         this.lostCheck = new LostSessionCheck(
-                context.lane(), context.ticker(), options.timeout(), servers, context.renewal()::revision, this::lost);
+                context.eventLoop(), context.ticker(), options.timeout(), servers, context.renewal()::revision, this::lost);
         this.whenEnded = whenEnded;
     }
 
@@ -129,8 +129,8 @@ final class ZooKeeperSession implements Session {
     }
 
     @Override
-    public Scheduler scheduler() {
-        return context.lane();
+    public EventLoop eventLoop() {
+        return context.eventLoop();
     }
 
     @Override
@@ -206,7 +206,7 @@ final class ZooKeeperSession implements Session {
         if (refusal != null) {
             throw refusal;
         }
-        context.lane().post(watch::open);
+        context.eventLoop().post(watch::open);
         return watch;
     }
 
@@ -228,7 +228,7 @@ final class ZooKeeperSession implements Session {
         }
         O made = operation.get();
         try {
-            context.lane().execute(() -> context.dispatcher().submit(made));
+            context.eventLoop().execute(() -> context.dispatcher().submit(made));
         } catch (RejectedExecutionException ended) {
             return CompletableFuture.failedFuture(
                     state == SessionState.EXPIRED
@@ -271,7 +271,7 @@ final class ZooKeeperSession implements Session {
         return value == null ? 0 : value.size();
     }
 
-    /** Handles the loss of the connection. Called on the lane. */
+    /** Handles the loss of the connection. Called on the event loop. */
     void suspended() {
         if (state != SessionState.CONNECTED || closer != null) {
             return;
@@ -287,7 +287,7 @@ final class ZooKeeperSession implements Session {
         }
     }
 
-    /** Handles a new connection of the same session. Called on the lane. */
+    /** Handles a new connection of the same session. Called on the event loop. */
     void reconnected() {
         if (state != SessionState.SUSPENDED || closing) {
             return;
@@ -301,7 +301,7 @@ final class ZooKeeperSession implements Session {
         context.dispatcher().resendAll();
     }
 
-    /** Handles the expiry of the session. Called on the lane. */
+    /** Handles the expiry of the session. Called on the event loop. */
     void expired() {
         if (!state.isTerminal() && !closing) {
             end(SessionState.EXPIRED, new SessionExpiredException(id()));
@@ -326,8 +326,8 @@ final class ZooKeeperSession implements Session {
             notifyListeners(terminal);
         }
         whenEnded.run();
-        context.lane().execute(() -> ended.complete(null));
-        context.lane().terminate();
+        context.eventLoop().execute(() -> ended.complete(null));
+        context.eventLoop().terminate();
     }
 
     private void publish(SessionState next) {
@@ -354,7 +354,7 @@ final class ZooKeeperSession implements Session {
     /** Closes without waiting. */
     void startClosing() {
         closing = true;
-        context.lane().post(this::beginClose);
+        context.eventLoop().post(this::beginClose);
     }
 
     private void beginClose() {
@@ -367,7 +367,7 @@ final class ZooKeeperSession implements Session {
             finishClose();
         } else {
             // Operations in flight may complete first, but the servers must be notified in time.
-            context.lane().schedule(this::finishClose, closeTimeout.dividedBy(4));
+            context.eventLoop().schedule(this::finishClose, closeTimeout.dividedBy(4));
         }
     }
 
@@ -377,7 +377,7 @@ final class ZooKeeperSession implements Session {
         }
         // Published before the servers are notified: they pass the session's locks to others before they answer.
         publish(SessionState.CLOSED);
-        closeConnection(() -> context.lane().post(() -> end(SessionState.CLOSED, new SessionClosedException(id()))));
+        closeConnection(() -> context.eventLoop().post(() -> end(SessionState.CLOSED, new SessionClosedException(id()))));
     }
 
     private void closeConnection(Runnable then) {
@@ -387,7 +387,7 @@ final class ZooKeeperSession implements Session {
     @Override
     public void close() {
         CompletableFuture<Void> closed = closeAsync();
-        if (context.lane().isOnLane()) {
+        if (context.eventLoop().inEventLoop()) {
             return;
         }
         try {
@@ -412,6 +412,6 @@ final class ZooKeeperSession implements Session {
         if (thread != null && thread != Thread.currentThread()) {
             thread.join(closeMillis());
         }
-        context.lane().join(closeTimeout);
+        context.eventLoop().join(closeTimeout);
     }
 }

@@ -16,7 +16,7 @@ final class ArchitectureTest extends ArchitectureContract {
             "org.jspecify.annotations");
     private static final Set<String> CLOCK_READERS = Set.of();
     private static final Set<String> THREAD_OWNERS =
-            Set.of("io.quorate.remote.Connection", "io.quorate.remote.Lane", "io.quorate.remote.Servers");
+            Set.of("io.quorate.remote.Connection", "io.quorate.remote.SessionEventLoop", "io.quorate.remote.Servers");
     private static final Set<String> RANDOM_SOURCES = Set.of("io.quorate.remote.Tickets");
 
     @Override

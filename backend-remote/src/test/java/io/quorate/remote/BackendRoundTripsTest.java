@@ -100,7 +100,7 @@ class BackendRoundTripsTest {
                                         session.get(K, Read.LATEST),
                                         session.get(K, Read.LATEST),
                                         session.list(QUEUE, Listing.Content.KEYS, Read.LATEST)),
-                                session.scheduler())
+                                session.eventLoop())
                         .thenCompose(all -> all)),
                 1,
                 1);
@@ -188,7 +188,7 @@ class BackendRoundTripsTest {
                                     session.watch(QUEUE, Watch.Scope.QUEUE, batches::add);
                                     return session.enqueue(QUEUE, "x", null);
                                 },
-                                session.scheduler())
+                                session.eventLoop())
                         .thenCompose(ticket -> ticket)),
                 1,
                 1);

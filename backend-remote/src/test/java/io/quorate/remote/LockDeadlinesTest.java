@@ -12,7 +12,7 @@ import io.quorate.Quorate;
 import io.quorate.QuorateOptions;
 import io.quorate.TimeoutExceededException;
 import io.quorate.lock.DistributedLock;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.remote.testing.Frame;
 import io.quorate.remote.testing.ZooKeeperProxy;
 import io.quorate.remote.testing.ZooKeeperServers;

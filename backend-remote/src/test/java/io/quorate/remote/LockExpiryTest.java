@@ -12,7 +12,7 @@ import io.quorate.Quorate;
 import io.quorate.QuorateOptions;
 import io.quorate.lease.FencingGate;
 import io.quorate.lease.Lease.SuspensionPolicy;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.lock.LockOptions;
 import io.quorate.remote.testing.ZooKeeperProxy;
 import io.quorate.remote.testing.ZooKeeperServers;

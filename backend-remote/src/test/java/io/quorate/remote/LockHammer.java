@@ -11,7 +11,7 @@ import io.quorate.Quorate;
 import io.quorate.QuorateException;
 import io.quorate.QuorateOptions;
 import io.quorate.lease.FencingGate;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
 import java.time.Duration;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.Quorate;
 import io.quorate.QuorateOptions;
 import io.quorate.lock.DistributedLock;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.remote.testing.ZooKeeperServers;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
 import io.quorate.QuorateOptions;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.remote.testing.ZooKeeperServers;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;

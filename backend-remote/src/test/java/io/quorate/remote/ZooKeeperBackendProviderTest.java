@@ -3,7 +3,7 @@ package io.quorate.remote;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.quorate.Backends;
+import io.quorate.spi.Backends;
 import io.quorate.Key;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendProvider;

@@ -60,7 +60,7 @@ class ZooKeeperFixture implements BackendFixture {
 
     /** The threads of embedded ensembles, which may serve other tests too. */
     private static final List<String> OF_ENSEMBLES =
-            List.of("quorate-ensemble", "quorate-lanes", "quorate-zookeeper-port");
+            List.of("quorate-ensemble", "quorate-event loops", "quorate-zookeeper-port");
 
     private static final AtomicInteger FIXTURES = new AtomicInteger();
 
@@ -114,7 +114,7 @@ class ZooKeeperFixture implements BackendFixture {
      * Creates a fixture with other settings.
      *
      * @param backendNamespace the namespace of the backends; together with that of the sessions it must be new
-     * @param minSessionTimeout the shortest session time-out that the servers grant
+     * @param minSessionTimeout the shortest session timeout that the servers grant
      */
     ZooKeeperFixture(TestedServers servers, Key backendNamespace, Key sessionNamespace, Duration minSessionTimeout) {
         this(servers, backendNamespace, sessionNamespace, minSessionTimeout, options -> options);
@@ -228,7 +228,7 @@ class ZooKeeperFixture implements BackendFixture {
         }
     }
 
-    /** Half of the time-out: see {@link Renewal}. */
+    /** Half of the timeout: see {@link Renewal}. */
     @Override
     public Duration longestProof() {
         return timeout.dividedBy(2).minus(proofMargin());

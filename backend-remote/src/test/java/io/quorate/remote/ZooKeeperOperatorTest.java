@@ -12,7 +12,7 @@ import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.QuorateOptions;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.remote.ZooKeeperOptions.Authentication;
 import io.quorate.remote.ZooKeeperOptions.Secret;
 import io.quorate.spi.Read;

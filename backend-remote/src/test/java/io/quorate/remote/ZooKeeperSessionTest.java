@@ -411,9 +411,9 @@ class ZooKeeperSessionTest {
     }
 
     @Test
-    void closeFromTheLaneDoesNotDeadlock() {
+    void closeFromTheEventLoopDoesNotDeadlock() {
         Session other = open("second");
-        other.scheduler().execute(other::close);
+        other.eventLoop().execute(other::close);
         Awaitility.await().until(() -> other.state() == SessionState.CLOSED);
     }
 
@@ -465,7 +465,7 @@ class ZooKeeperSessionTest {
         nowhere.close();
     }
 
-    /** ZooKeeper's client would try for the whole connection time-out. */
+    /** ZooKeeper's client would try for the whole connection timeout. */
     @Test
     void unknownHostNamesAreReportedAtOnce() {
         ZooKeeperOptions config =

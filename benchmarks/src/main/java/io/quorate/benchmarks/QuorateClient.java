@@ -5,7 +5,7 @@ import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.lock.DistributedLock;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 

@@ -33,7 +33,7 @@ public interface Arrival extends AutoCloseable {
      * @throws TimeoutExceededException if the time is over; the round is broken then
      * @throws RoundBrokenException if the round is broken
      * @throws OutcomeUnknownException if the backend did not answer in time
-     * @throws IllegalStateException on an event lane
+     * @throws IllegalStateException on an event loop
      * @throws InterruptedException if the thread is interrupted while it waits; the round is broken then, unless all had left
      */
     void leave(Duration atMost) throws InterruptedException;

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
  * <p>A party is an entry of the client's session. A party that waits survives a lost connection. If its session expires or its entry is
  * deleted, it lines up again at the end.
  *
- * <p>Safe for use by many threads, each of which can be a party. Blocking methods throw {@link IllegalStateException} on an event lane.
+ * <p>Safe for use by many threads, each of which can be a party. Blocking methods throw {@link IllegalStateException} on an event loop.
  */
 public interface DistributedBarrier {
 

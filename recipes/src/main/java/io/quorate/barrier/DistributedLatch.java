@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
  * <p>A part has a name and counts once, however often and by whichever client it is counted down. The backend keeps the parts until
  * {@link #reset()}, also after their clients have ended. A client that restarts therefore sees in {@link #countedParts()} what is done.
  *
- * <p>Safe for use by many threads. Blocking methods throw {@link IllegalStateException} on an event lane.
+ * <p>Safe for use by many threads. Blocking methods throw {@link IllegalStateException} on an event loop.
  */
 public interface DistributedLatch {
 
@@ -25,7 +25,7 @@ public interface DistributedLatch {
     String name();
 
     /**
-     * Counts a part down, and waits for the confirmation at most for the operation time-out. Does nothing if the part has been counted.
+     * Counts a part down, and waits for the confirmation at most for the operation timeout. Does nothing if the part has been counted.
      *
      * @param part one key segment, such as {@code part-3}
      * @throws InvalidKeyException if the name of the part breaks the grammar of keys
@@ -58,7 +58,7 @@ public interface DistributedLatch {
      * Returns how many parts have not been counted.
      *
      * @throws BackendUnavailableException if no session could be opened
-     * @throws TimeoutExceededException if the backend did not answer within the operation time-out
+     * @throws TimeoutExceededException if the backend did not answer within the operation timeout
      * @throws InterruptedException if the thread is interrupted while it waits for the answer
      */
     int missing() throws InterruptedException;
@@ -73,7 +73,7 @@ public interface DistributedLatch {
     CompletableFuture<SortedSet<String>> countedPartsAsync();
 
     /**
-     * Removes all parts, so that the latch is closed and can be used again. Waits for the confirmation at most for the operation time-out.
+     * Removes all parts, so that the latch is closed and can be used again. Waits for the confirmation at most for the operation timeout.
      *
      * @throws BackendUnavailableException if no session could be opened
      * @throws OutcomeUnknownException if there was no confirmation; read {@link #missing()} before you try again

@@ -3,6 +3,16 @@
  *
  * <p>A {@linkplain io.quorate.Quorate#latch latch} opens when each of its parts has been counted down, by any client and at any time. At a
  * {@linkplain io.quorate.Quorate#barrier barrier}, a fixed number of parties wait for each other, begin together, and end together.
+ *
+ * <h2>Implementation</h2>
+ *
+ * <p>Latches and barriers.
+ *
+ * <pre>
+ *   /latches/NAME/PART       a part that was counted down
+ *   /barriers/NAME           the latest round
+ *   /barriers/NAME/TICKET    a party, from its arrival until it has left
+ * </pre>
  */
 @NullMarked
 package io.quorate.barrier;

@@ -3,7 +3,7 @@ package io.quorate.breaker;
 import io.quorate.BackendUnavailableException;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.Subscription;
-import io.quorate.spi.internal.Printable;
+import io.quorate.internal.Printable;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -107,24 +107,24 @@ public interface CircuitBreaker {
     CompletableFuture<Void> clearOverrideAsync();
 
     /**
-     * Overrides the breaker for all instances, and waits at most for the operation time-out of the client.
+     * Overrides the breaker for all instances, and waits at most for the operation timeout of the client.
      *
      * @throws InterruptedException if the thread is interrupted while it waits; the override may hold
      * @throws OutcomeUnknownException if the backend did not answer in time; the override may hold
      * @throws BackendUnavailableException if there is no session, or if a newer version of Quorate has written the shared state; nothing
      *     was changed
-     * @throws IllegalStateException if the caller runs on an event lane, which would wait for itself
+     * @throws IllegalStateException if the caller runs on an event loop, which would wait for itself
      */
     void override(ManualOverride override) throws InterruptedException;
 
     /**
-     * Ends an override for all instances, and waits at most for the operation time-out of the client.
+     * Ends an override for all instances, and waits at most for the operation timeout of the client.
      *
      * @throws InterruptedException if the thread is interrupted while it waits; the override may have ended
      * @throws OutcomeUnknownException if the backend did not answer in time; the override may have ended
      * @throws BackendUnavailableException if there is no session, or if a newer version of Quorate has written the shared state; nothing
      *     was changed
-     * @throws IllegalStateException if the caller runs on an event lane, which would wait for itself
+     * @throws IllegalStateException if the caller runs on an event loop, which would wait for itself
      */
     void clearOverride() throws InterruptedException;
 
@@ -230,7 +230,7 @@ public interface CircuitBreaker {
 
     /**
      * The permission to make one call. Its owner must call one of the three methods; otherwise a half-open breaker keeps the slot of the probe
-     * until its time-out.
+     * until its timeout.
      *
      * <p>Only the first call of a method counts. Safe for use by many threads.
      */

@@ -1,11 +1,11 @@
 package io.quorate.breaker;
 
-import static io.quorate.spi.internal.Printable.printable;
+import static io.quorate.internal.Printable.printable;
 
 import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigEntries;
-import io.quorate.internal.config.KeySpelling;
-import io.quorate.spi.internal.PlainText;
+import io.quorate.internal.KeySpelling;
+import io.quorate.internal.PlainText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,7 +4,6 @@ import io.quorate.BackendUnavailableException;
 import io.quorate.QuorateListener;
 import io.quorate.SessionId;
 import io.quorate.Subscription;
-import io.quorate.internal.breaker.BackendCircuit;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.Capabilities;
@@ -12,7 +11,7 @@ import io.quorate.spi.OpenSession;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.Ticker;
-import io.quorate.spi.internal.Printable;
+import io.quorate.internal.Printable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -38,7 +37,7 @@ import java.util.function.Consumer;
  * time. It never uses an operation of the user as a probe.
  *
  * <p>The state belongs to this object. See {@link CircuitBreaker} for one that processes share. The guard has no threads: it works on the event
- * lanes of the open sessions, and checks nothing without one. Safe for use by many threads.
+ * loops of the open sessions, and checks nothing without one. Safe for use by many threads.
  */
 public final class GuardedBackend implements Backend {
 
@@ -69,7 +68,7 @@ public final class GuardedBackend implements Backend {
      * Registers a listener of changes. The executor calls it for each later change, in order and one at a time. To report them to a
      * {@link QuorateListener}, pass {@code listener::onEvent}.
      */
-    public Subscription onChange(Consumer<? super QuorateListener.BreakerChanged> listener, Executor executor) {
+    public Subscription onChange(Consumer<? super BreakerEvent.Changed> listener, Executor executor) {
         return circuit.onChange(listener, executor);
     }
 

@@ -2,7 +2,7 @@ package io.quorate.breaker;
 
 import io.quorate.config.ConfigEntries;
 import io.quorate.config.InvalidConfigException;
-import io.quorate.internal.config.RecordCodec;
+import io.quorate.config.RecordCodec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.quorate.config;
 
-import io.quorate.internal.config.RecordCodec;
 
 /**
  * Decodes the entries of a configuration.

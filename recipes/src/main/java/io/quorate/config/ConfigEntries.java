@@ -1,9 +1,9 @@
 package io.quorate.config;
 
-import static io.quorate.spi.internal.Printable.printable;
+import static io.quorate.internal.Printable.printable;
 
 import io.quorate.Bytes;
-import io.quorate.spi.internal.PlainText;
+import io.quorate.internal.PlainText;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
@@ -67,7 +67,7 @@ public final class ConfigEntries {
 
     /** Returns the value of a key as text. The value is UTF-8, or UTF-16 with a byte order mark. */
     public Optional<String> text(String key) {
-        return Optional.ofNullable(values.get(key)).map(PlainText::of);
+        return Optional.ofNullable(values.get(key)).map(value -> PlainText.of(value.toByteArray()));
     }
 
     /** Returns these entries, replaced and supplemented by others. */

@@ -1,6 +1,6 @@
 package io.quorate.config;
 
-import static io.quorate.spi.internal.Printable.printable;
+import static io.quorate.internal.Printable.printable;
 
 import io.quorate.Bytes;
 import io.quorate.CommitFailedException;
@@ -9,7 +9,7 @@ import io.quorate.OutcomeUnknownException;
 import io.quorate.SessionId;
 import io.quorate.TimeoutExceededException;
 import io.quorate.TooLargeException;
-import io.quorate.spi.internal.Printable;
+import io.quorate.internal.Printable;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
  * The history keeps the newest {@value ConfigUpdate#HISTORY_LIMIT}.
  *
  * <p>Safe for use by many threads and processes: if two publish an update of the same revision, one of them fails. The blocking methods wait
- * at most for the operation time-out of the client. They must not be called on an event lane, and throw {@link IllegalStateException} there.
+ * at most for the operation timeout of the client. They must not be called on an event loop, and throw {@link IllegalStateException} there.
  * Futures complete on the callback executor of the client.
  */
 public interface ConfigPublisher {

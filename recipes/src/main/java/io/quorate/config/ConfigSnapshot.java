@@ -1,6 +1,6 @@
 package io.quorate.config;
 
-import io.quorate.spi.internal.Printable;
+import io.quorate.internal.Printable;
 import java.time.Instant;
 import java.util.Set;
 

@@ -3,7 +3,7 @@ package io.quorate.config;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.Bytes;
-import io.quorate.spi.internal.PlainText;
+import io.quorate.internal.PlainText;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;

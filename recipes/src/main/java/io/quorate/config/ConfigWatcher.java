@@ -2,7 +2,7 @@ package io.quorate.config;
 
 import io.quorate.Subscription;
 import io.quorate.TimeoutExceededException;
-import io.quorate.spi.internal.Printable;
+import io.quorate.internal.Printable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -51,7 +51,7 @@ public interface ConfigWatcher<T> extends AutoCloseable {
      *
      * @throws TimeoutExceededException if the time is over, with the reason as far as it is known
      * @throws InterruptedException if the thread is interrupted while it waits
-     * @throws IllegalStateException if there is no snapshot and the watcher is closed, or the caller runs on an event lane, which would wait
+     * @throws IllegalStateException if there is no snapshot and the watcher is closed, or the caller runs on an event loop, which would wait
      *     for itself
      */
     ConfigSnapshot<T> await(Duration atMost) throws InterruptedException;

@@ -1,7 +1,7 @@
 package io.quorate.config;
 
 import io.quorate.QuorateException;
-import io.quorate.spi.internal.Printable;
+import io.quorate.internal.Printable;
 import java.util.List;
 
 /**

@@ -1,6 +1,6 @@
 package io.quorate.discovery;
 
-import static io.quorate.spi.internal.Printable.printable;
+import static io.quorate.internal.Printable.printable;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;

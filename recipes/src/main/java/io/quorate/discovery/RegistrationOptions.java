@@ -1,6 +1,6 @@
 package io.quorate.discovery;
 
-import io.quorate.spi.internal.Printable;
+import io.quorate.internal.Printable;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -32,7 +32,7 @@ public interface ServiceRegistration extends AutoCloseable {
 
     /**
      * Takes this instance out of the service as {@link #closeAsync()} does, and waits until the drain time is over. Stop the server after
-     * that. A call in a callback, on an event lane or by an interrupted thread does not wait. Closing the client does the same for all its
+     * that. A call in a callback, on an event loop or by an interrupted thread does not wait. Closing the client does the same for all its
      * registrations.
      */
     @Override

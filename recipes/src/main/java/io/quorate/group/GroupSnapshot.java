@@ -1,6 +1,6 @@
 package io.quorate.group;
 
-import static io.quorate.spi.internal.Printable.printable;
+import static io.quorate.internal.Printable.printable;
 
 import io.quorate.Bytes;
 import io.quorate.SessionId;

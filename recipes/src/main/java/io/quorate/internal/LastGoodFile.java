@@ -1,6 +1,6 @@
 package io.quorate.internal;
 
-import static io.quorate.spi.internal.Printable.printable;
+import static io.quorate.internal.Printable.printable;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

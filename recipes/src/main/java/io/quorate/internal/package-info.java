@@ -1,8 +1,7 @@
 /**
- * Parts that the recipes share: the queue, ownership, and the delivery of callbacks to user code.
+ * Text and file helpers that Quorate's own modules share. Logging and messages escape foreign text.
  *
- * <p>Everything that has state belongs to one session and is touched only by tasks of that session's event lane, so that
- * none of it needs a lock. Volatile fields and futures publish results to other threads.
+ * <p>The package uses no other one of Quorate, and is exported to modules of this project only.
  */
 @NullMarked
 package io.quorate.internal;

@@ -1,8 +1,8 @@
 package io.quorate.job;
 
-import static io.quorate.spi.internal.Printable.printable;
+import static io.quorate.internal.Printable.printable;
 
-import io.quorate.spi.internal.Printable;
+import io.quorate.internal.Printable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,7 +1,5 @@
 package io.quorate.job;
 
-import io.quorate.internal.job.CronSchedule;
-import io.quorate.internal.job.FixedInterval;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalTime;

@@ -68,7 +68,7 @@ public interface ScheduledJob extends AutoCloseable {
      * Asks the backend for the state of the job in the whole cluster: its next due time, the run in progress, and the latest runs.
      * {@link Quorate#watchJob} follows it.
      *
-     * @throws TimeoutExceededException if the backend did not answer within the operation time-out of the client
+     * @throws TimeoutExceededException if the backend did not answer within the operation timeout of the client
      * @throws InterruptedException if the thread is interrupted while it waits for the answer
      */
     JobSnapshot view() throws InterruptedException;
@@ -126,7 +126,7 @@ public interface ScheduledJob extends AutoCloseable {
 
     /**
      * Closes as {@link #closeAsync()} does and waits until the body has ended, at most for the grace and a second. A call by the body itself, in a
-     * callback, on an event lane, or by an interrupted thread does not wait.
+     * callback, on an event loop, or by an interrupted thread does not wait.
      */
     @Override
     void close();

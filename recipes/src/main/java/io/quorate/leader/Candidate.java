@@ -4,7 +4,7 @@ import io.quorate.QuorateException;
 import io.quorate.Subscription;
 import io.quorate.TimeoutExceededException;
 import io.quorate.lease.QueueView;
-import io.quorate.spi.internal.Printable;
+import io.quorate.internal.Printable;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -61,7 +61,7 @@ public interface Candidate extends AutoCloseable {
     /**
      * Returns the leader and the candidates that wait, as one listing of the queue shows them.
      *
-     * @throws TimeoutExceededException if the backend did not answer within the operation time-out of the client
+     * @throws TimeoutExceededException if the backend did not answer within the operation timeout of the client
      * @throws InterruptedException if the thread is interrupted while it waits for the answer
      */
     QueueView view() throws InterruptedException;

@@ -57,7 +57,7 @@ public interface LeaderElection extends Candidate {
 
     /**
      * Closes as {@link #closeAsync()} does and waits until the body has ended, at most for the grace. A call by the body itself, on an
-     * event lane, or by an interrupted thread does not wait. Neither does a call in a callback if the body is asynchronous.
+     * event loop, or by an interrupted thread does not wait. Neither does a call in a callback if the body is asynchronous.
      */
     @Override
     void close();

@@ -132,7 +132,7 @@ public final class LeaderElectionOptions {
 
         /**
          * Sets how long before the end of its proof a body is asked to stop; not negative, and less than a quarter of the session
-         * time-out. The default is a tenth of the session time-out.
+         * timeout. The default is a tenth of the session timeout.
          */
         public Builder stopGrace(Duration value) {
             this.stopGrace = Optional.of(value);

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A candidate that reports whether it leads.
  *
- * <p>Starting is one round trip, a hand-over one notification. Blocking methods must not be called on an event lane and throw
+ * <p>Starting is one round trip, a hand-over one notification. Blocking methods must not be called on an event loop and throw
  * {@link IllegalStateException} there.
  */
 public interface LeaderLatch extends Candidate {

@@ -1,7 +1,7 @@
 package io.quorate.leader;
 
 import io.quorate.lease.Lease.SuspensionPolicy;
-import io.quorate.spi.internal.Printable;
+import io.quorate.internal.Printable;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -1,10 +1,10 @@
 package io.quorate.lease;
 
-import static io.quorate.spi.internal.Printable.printable;
+import static io.quorate.internal.Printable.printable;
 
 import io.quorate.Key;
 import io.quorate.SessionId;
-import io.quorate.spi.internal.Printable;
+import io.quorate.internal.Printable;
 import java.time.Instant;
 import java.util.Optional;
 

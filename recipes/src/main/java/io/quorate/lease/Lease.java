@@ -66,12 +66,12 @@ public interface Lease {
      */
     Subscription onLost(Consumer<LossCause> callback);
 
-    /** The state of a lease: {@code HELD} and {@code DOUBT} alternate until it ends. */
+    /** The state of a lease: {@code HELD} and {@code SUSPENDED} alternate until it ends. */
     public enum State {
         /** Proven, with a live connection. */
         HELD,
         /** Still proven, but without a connection. It is {@code HELD} again if the connection returns before the deadline. */
-        DOUBT,
+        SUSPENDED,
         /** Given back by its holder. Terminal. */
         RELEASED,
         /** Lost; {@link Lease#onLost} reports the cause. Terminal. */

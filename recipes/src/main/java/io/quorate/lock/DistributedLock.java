@@ -1,4 +1,7 @@
 package io.quorate.lock;
+import io.quorate.lease.LockLease;
+import io.quorate.lease.Contended;
+import io.quorate.lease.Acquirable;
 
 import java.util.concurrent.locks.Lock;
 

@@ -1,4 +1,7 @@
 package io.quorate.lock;
+import io.quorate.lease.LockLease;
+import io.quorate.lease.Contended;
+import io.quorate.lease.Acquirable;
 
 import io.quorate.Guard;
 import io.quorate.TimeoutExceededException;
@@ -50,7 +53,7 @@ public interface DistributedReadWriteLock extends Contended {
          * @return the lease for reading
          * @throws io.quorate.OwnershipLostException if this lease is lost
          * @throws InterruptedException if the thread is interrupted while it waits; the lock is then given back
-         * @throws TimeoutExceededException if the backend did not answer within the operation time-out of the client; the lock is
+         * @throws TimeoutExceededException if the backend did not answer within the operation timeout of the client; the lock is
          *     then given back
          */
         LockLease downgrade() throws InterruptedException;

@@ -1,4 +1,7 @@
 package io.quorate.lock;
+import io.quorate.lease.LockLease;
+import io.quorate.lease.Contended;
+import io.quorate.lease.Acquirable;
 
 import io.quorate.TimeoutExceededException;
 import java.util.concurrent.CompletableFuture;
@@ -39,7 +42,7 @@ public interface DistributedSemaphore extends Acquirable<LockLease>, Contended {
      * {@linkplain SemaphoreOptions#initialPermits() initial number} of this very object, and others may see another one.
      *
      * @throws InterruptedException if the thread is interrupted while it waits for the answer
-     * @throws TimeoutExceededException if the backend did not answer within the operation time-out of the client
+     * @throws TimeoutExceededException if the backend did not answer within the operation timeout of the client
      */
     int permits() throws InterruptedException;
 
@@ -51,7 +54,7 @@ public interface DistributedSemaphore extends Acquirable<LockLease>, Contended {
      * acquisition. Never negative. After the number of permits has fallen, some holders may not be counted.
      *
      * @throws InterruptedException if the thread is interrupted while it waits for the answer
-     * @throws TimeoutExceededException if the backend did not answer within the operation time-out of the client
+     * @throws TimeoutExceededException if the backend did not answer within the operation timeout of the client
      */
     int availablePermits() throws InterruptedException;
 
@@ -64,7 +67,7 @@ public interface DistributedSemaphore extends Acquirable<LockLease>, Contended {
      * @param permits not negative
      * @throws IllegalArgumentException if it is negative
      * @throws io.quorate.OutcomeUnknownException if the session ended, or the backend did not answer within the
-     *     operation time-out of the client, and it may have happened
+     *     operation timeout of the client, and it may have happened
      * @throws InterruptedException if the thread is interrupted while it waits for the answer; it may have happened
      */
     void setPermits(int permits) throws InterruptedException;

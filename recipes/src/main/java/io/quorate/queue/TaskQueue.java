@@ -1,6 +1,6 @@
 package io.quorate.queue;
 
-import static io.quorate.spi.internal.Printable.printable;
+import static io.quorate.internal.Printable.printable;
 
 import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
@@ -8,7 +8,7 @@ import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.TimeoutExceededException;
 import io.quorate.TooLargeException;
-import io.quorate.spi.internal.Printable;
+import io.quorate.internal.Printable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
  * <p>Consumers take the oldest task that is free. A task that has failed repeatedly waits for its {@linkplain TaskQueueOptions.Builder#retryDelay delay},
  * and younger tasks overtake it meanwhile.
  *
- * <p>Safe for use by many threads. Blocking methods must not be called on an event lane and throw {@link IllegalStateException} there.
+ * <p>Safe for use by many threads. Blocking methods must not be called on an event loop and throw {@link IllegalStateException} there.
  */
 public interface TaskQueue {
 
@@ -77,7 +77,7 @@ public interface TaskQueue {
     /**
      * Asks the backend for all tasks at this moment.
      *
-     * @throws TimeoutExceededException if the backend did not answer within the operation time-out of the client
+     * @throws TimeoutExceededException if the backend did not answer within the operation timeout of the client
      * @throws InterruptedException if the thread is interrupted while it waits
      */
     View view() throws InterruptedException;

@@ -1,7 +1,7 @@
 package io.quorate.shard;
 
 import io.quorate.QuorateException;
-import io.quorate.spi.internal.Printable;
+import io.quorate.internal.Printable;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -93,7 +93,7 @@ public interface ShardOwner extends AutoCloseable {
     CompletableFuture<Void> closeAsync();
 
     /**
-     * Closes as {@link #closeAsync()} does and waits until all bodies have ended. A call by a body, on an event lane, or by an
+     * Closes as {@link #closeAsync()} does and waits until all bodies have ended. A call by a body, on an event loop, or by an
      * interrupted thread does not wait, nor does one in a callback if the bodies are asynchronous.
      */
     @Override

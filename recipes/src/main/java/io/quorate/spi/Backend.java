@@ -17,12 +17,12 @@ public interface Backend extends AutoCloseable {
     /**
      * Opens a session.
      *
-     * <p>The future completes on the new session's event lane once the backend has accepted the session, or with
-     * {@link BackendUnavailableException} when it could not be reached within the connection time-out of the backend,
+     * <p>The future completes on the new session's event loop once the backend has accepted the session, or with
+     * {@link BackendUnavailableException} when it could not be reached within the connection timeout of the backend,
      * {@link BackendUnavailableException.Reason#NO_QUORUM} when it was reached but cannot serve, {@link AccessDeniedException} when it refused the
      * credentials. Cancelling the future abandons the attempt; a session that is accepted all the same is closed.
      *
-     * @throws IllegalArgumentException if the session time-out lies outside of {@link #capabilities()}
+     * @throws IllegalArgumentException if the session timeout lies outside of {@link #capabilities()}
      * @throws IllegalStateException if this backend is closed
      */
     CompletableFuture<Session> open(SessionOptions options);
@@ -47,7 +47,7 @@ public interface Backend extends AutoCloseable {
     }
 
     /**
-     * Ends the session of any client, as if it had been silent for its time-out. Does nothing if it has ended. Backends need not support this.
+     * Ends the session of any client, as if it had been silent for its timeout. Does nothing if it has ended. Backends need not support this.
      *
      * @return completes once the entries of the session are gone; fails with {@link UnsupportedOperationException} if only its own client can end a session
      */
@@ -59,7 +59,7 @@ public interface Backend extends AutoCloseable {
 
     /**
      * Closes every open session, then stops and joins the threads of this backend. Idempotent, callable from any
-     * thread, callbacks included; a call on an event lane of this backend does not wait for that lane.
+     * thread, callbacks included; a call on an event loop of this backend does not wait for that event loop.
      */
     @Override
     void close();

@@ -1,6 +1,6 @@
 package io.quorate.spi;
 
-import static io.quorate.spi.internal.Printable.printable;
+import static io.quorate.internal.Printable.printable;
 
 import io.quorate.Bytes;
 import io.quorate.Commit;
@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param maxValueBytes the largest value of an entry, in bytes
  * @param maxCommitSize the largest number of guards and operations in one commit, together
- * @param minSessionTimeout the shortest session time-out that can be asked for
- * @param maxSessionTimeout the longest session time-out that can be asked for
+ * @param minSessionTimeout the shortest session timeout that can be asked for
+ * @param maxSessionTimeout the longest session timeout that can be asked for
  */
 public record Capabilities(
         int maxValueBytes, int maxCommitSize, Duration minSessionTimeout, Duration maxSessionTimeout) {
@@ -76,14 +76,14 @@ public record Capabilities(
     }
 
     /**
-     * Refuses a session time-out that the backend would not grant.
+     * Refuses a session timeout that the backend would not grant.
      *
      * @throws IllegalArgumentException naming the range
      */
     public void check(SessionOptions options) {
         Duration timeout = options.timeout();
         if (timeout.compareTo(minSessionTimeout) < 0 || timeout.compareTo(maxSessionTimeout) > 0) {
-            throw new IllegalArgumentException("session time-out " + timeout
+            throw new IllegalArgumentException("session timeout " + timeout
                     + " is outside of what this backend grants: " + minSessionTimeout + " to " + maxSessionTimeout);
         }
     }

@@ -1,10 +1,10 @@
 package io.quorate.spi;
 
-import static io.quorate.spi.internal.Printable.printable;
+import static io.quorate.internal.Printable.printable;
 
 import io.quorate.Key;
 import io.quorate.SessionId;
-import io.quorate.spi.internal.Printable;
+import io.quorate.internal.Printable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +14,7 @@ import java.util.Optional;
  *
  * @param id its identity
  * @param owner the owner name of its client, if known
- * @param timeout its time-out, if known
+ * @param timeout its timeout, if known
  * @param entries the keys of the entries that vanish with it
  */
 public record OpenSession(SessionId id, Optional<String> owner, Optional<Duration> timeout, List<Key> entries) {

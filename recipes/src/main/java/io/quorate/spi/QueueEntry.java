@@ -1,9 +1,9 @@
 package io.quorate.spi;
 
-import static io.quorate.spi.internal.Printable.printable;
+import static io.quorate.internal.Printable.printable;
 
 import io.quorate.Key;
-import io.quorate.spi.internal.Printable;
+import io.quorate.internal.Printable;
 
 /**
  * A place in a queue, as all clients see it.

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A client's standing with a backend: what it owns there lives as long as the session does.
  *
- * <p><b>Threads.</b> Every method may be called by any thread, the event lane included, and returns without waiting for
+ * <p><b>Threads.</b> Every method may be called by any thread, the event loop included, and returns without waiting for
  * the backend. Futures complete, listeners are called and scheduled tasks run on the
- * {@linkplain #scheduler() event lane}.
+ * {@linkplain #eventLoop() event loop}.
  *
  * <p><b>Arguments</b> are immutable and checked before anything is sent; what is refused is refused by an exception
  * from the call itself. Keys are relative to the namespace of the session.
@@ -48,7 +48,7 @@ public interface Session extends AutoCloseable {
     /** Returns the identity that the backend gave this session. */
     SessionId id();
 
-    /** Returns the options with which it was opened, with the time-out that the backend granted. */
+    /** Returns the options with which it was opened, with the timeout that the backend granted. */
     SessionOptions options();
 
     /** Returns the limits of the backend. */
@@ -61,7 +61,7 @@ public interface Session extends AutoCloseable {
      * Returns the instant on {@link #ticker()} before which the backend cannot have expired this session.
      *
      * <p>With {@code tSend} the reading before the last renewal was sent that a quorum has confirmed, {@code T} the
-     * granted time-out, {@code rho} an assumed clock-rate error of 0.1 % and {@code epsilon} a margin of the larger of
+     * granted timeout, {@code rho} an assumed clock-rate error of 0.1 % and {@code epsilon} a margin of the larger of
      * 50 ms and 2 % of T, it is {@code tSend + T * (1 - 2 * rho) - epsilon}; a backend whose confirmations prove less
      * subtracts more and says so. Every commit, ticket and
      * {@link Read#LATEST} read of the session that succeeds is such a renewal; beyond that the backend renews by
@@ -74,11 +74,11 @@ public interface Session extends AutoCloseable {
     /** Returns the source of time on which {@link #provenUntilNanos()} is an instant. */
     Ticker ticker();
 
-    /** Returns the event lane. */
-    Scheduler scheduler();
+    /** Returns the event loop. */
+    EventLoop eventLoop();
 
     /**
-     * Registers a listener of state changes, called on the event lane once per change, in order, beginning with the
+     * Registers a listener of state changes, called on the event loop once per change, in order, beginning with the
      * next one. The state is published before the listener is called; the last call is for a terminal state.
      */
     Subscription onState(Consumer<SessionState> listener);
@@ -184,7 +184,7 @@ public interface Session extends AutoCloseable {
      * both revisions.
      *
      * @param key any key that need not exist; not {@link Key#ROOT} for {@link Watch.Scope#QUEUE} and {@link Watch.Scope#ENTRY}
-     * @param listener called on the event lane
+     * @param listener called on the event loop
      * @throws BackendUnavailableException if the backend has a limit of watches, and that is reached. An {@link Watch.Scope#ENTRY} watch on a
      *     ticket of this session does not count towards that limit, because a holder needs it to notice an eviction
      * @throws SessionExpiredException if the session has expired
@@ -197,13 +197,13 @@ public interface Session extends AutoCloseable {
      *
      * <p>From the call on no operation is accepted; operations in flight complete, each exactly once. The future
      * completes when the backend has confirmed the end or can no longer be reached, in which case it will expire the
-     * session by itself. It completes on the lane, as its last task.
+     * session by itself. It completes on the event loop, as its last task.
      */
     CompletableFuture<Void> closeAsync();
 
     /**
-     * Ends the session as {@link #closeAsync()} does, waits for it at most for a connection time-out, and joins the
-     * threads of the session. A call on the event lane does not wait.
+     * Ends the session as {@link #closeAsync()} does, waits for it at most for a connection timeout, and joins the
+     * threads of the session. A call on the event loop does not wait.
      */
     @Override
     void close();

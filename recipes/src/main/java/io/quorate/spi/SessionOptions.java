@@ -1,9 +1,9 @@
 package io.quorate.spi;
 
-import static io.quorate.spi.internal.Printable.printable;
+import static io.quorate.internal.Printable.printable;
 
 import io.quorate.Key;
-import io.quorate.spi.internal.Printable;
+import io.quorate.internal.Printable;
 import java.time.Duration;
 
 /**
@@ -39,11 +39,11 @@ public final class SessionOptions {
                     "the owner name must not contain control characters or invisible ones: " + printable(ownerName));
         }
         if (timeout.isNegative() || timeout.isZero()) {
-            throw new IllegalArgumentException("the session time-out must be positive, but is " + timeout);
+            throw new IllegalArgumentException("the session timeout must be positive, but is " + timeout);
         }
     }
 
-    /** Returns a builder with a time-out of 15 seconds and no namespace. */
+    /** Returns a builder with a timeout of 15 seconds and no namespace. */
     public static Builder builder(String ownerName) {
         return new Builder(ownerName);
     }

@@ -2,7 +2,7 @@ package io.quorate.spi;
 
 import io.quorate.Entry;
 import io.quorate.Key;
-import io.quorate.spi.internal.Printable;
+import io.quorate.internal.Printable;
 import java.util.List;
 import java.util.Optional;
 

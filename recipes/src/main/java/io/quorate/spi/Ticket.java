@@ -3,7 +3,7 @@ package io.quorate.spi;
 import io.quorate.Guard;
 import io.quorate.Key;
 import io.quorate.SessionId;
-import io.quorate.spi.internal.Printable;
+import io.quorate.internal.Printable;
 import java.util.List;
 
 /**

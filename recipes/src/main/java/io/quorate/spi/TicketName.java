@@ -1,4 +1,9 @@
 package io.quorate.spi;
+import io.quorate.internal.TicketSyntax;
+import static io.quorate.internal.TicketSyntax.consistsOf;
+import static io.quorate.internal.TicketSyntax.SEQUENCE_CHARACTERS;
+import static io.quorate.internal.TicketSyntax.ID_DIGITS;
+import static io.quorate.internal.TicketSyntax.MAX_LABEL;
 
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;
@@ -29,14 +34,8 @@ public record TicketName(String label, String id, int sequence) {
     @SuppressWarnings("ComparatorMethodParameterNotUsed")
     public static final Comparator<TicketName> FIFO = (a, b) -> Integer.signum(a.sequence - b.sequence);
 
-    private static final int MAX_LABEL = 16;
-    private static final int ID_DIGITS = 32;
-    private static final int SEQUENCE_CHARACTERS = 10;
-
     /** The most characters that the segment of a ticket has, each of one byte. */
     public static final int MAX_LENGTH = MAX_LABEL + 1 + ID_DIGITS + 1 + SEQUENCE_CHARACTERS + 1;
-
-    private static final int MIN_LENGTH = 1 + 1 + ID_DIGITS + 1 + SEQUENCE_CHARACTERS;
 
     /** Checks the forms stated above. */
     public TicketName {
@@ -57,50 +56,9 @@ public record TicketName(String label, String id, int sequence) {
         }
     }
 
-    /** Returns whether a part of a text consists of digits and the letters from a to the given one. */
-    private static boolean consistsOf(char lastLetter, String text, int start, int end) {
-        for (int i = start; i < end; i++) {
-            char c = text.charAt(i);
-            if ((c < '0' || c > '9') && (c < 'a' || c > lastLetter)) {
-                return false;
-            }
-        }
-        return true;
-    }
-
     /** Returns whether a segment has the form of a ticket's name, which only tickets may have. */
     public static boolean isReserved(String segment) {
-        int dash = segment.indexOf('-');
-        int end = dash + 1 + ID_DIGITS;
-        return dash >= 1
-                && dash <= MAX_LABEL
-                && segment.startsWith("-", end)
-                && consistsOf('z', segment, 0, dash)
-                && consistsOf('f', segment, dash + 1, end)
-                && isSequence(segment, end + 1);
-    }
-
-    private static boolean isSequence(String name, int start) {
-        boolean negative = start < name.length() && name.charAt(start) == '-';
-        int digits = negative ? start + 1 : start;
-        int count = name.length() - digits;
-        // The width includes the sign: a negative number has nine digits unless it needs ten.
-        if (count != SEQUENCE_CHARACTERS && !(negative && count == SEQUENCE_CHARACTERS - 1)) {
-            return false;
-        }
-        long sequence = 0;
-        for (int i = digits; i < name.length(); i++) {
-            char c = name.charAt(i);
-            if (c < '0' || c > '9') {
-                return false;
-            }
-            sequence = sequence * 10 + c - '0';
-        }
-        if (!negative) {
-            return sequence <= Integer.MAX_VALUE;
-        }
-        long least = count == SEQUENCE_CHARACTERS ? 1_000_000_000 : 1;
-        return sequence >= least && sequence <= -(long) Integer.MIN_VALUE;
+        return TicketSyntax.isTicket(segment);
     }
 
     /**
@@ -110,16 +68,7 @@ public record TicketName(String label, String id, int sequence) {
      * @throws InvalidKeyException naming the segment
      */
     public static void refuseReserved(Key key) {
-        String path = key.toString();
-        if (path.length() <= MIN_LENGTH) {
-            return;
-        }
-        for (String segment : key.segments()) {
-            if (isReserved(segment)) {
-                throw new InvalidKeyException(
-                        path, "a segment of this form is reserved for tickets", path.indexOf("/" + segment) + 1);
-            }
-        }
+        TicketSyntax.refuse(key.toString(), (problem, index) -> new InvalidKeyException(key.toString(), problem, index));
     }
 
     /** Reads a segment; empty if it is no ticket's name. */

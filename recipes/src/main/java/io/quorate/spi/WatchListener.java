@@ -7,9 +7,9 @@ import io.quorate.SessionClosedException;
 import io.quorate.SessionExpiredException;
 
 /**
- * Receives the batches of one watch, in order, on the session's event lane.
+ * Receives the batches of one watch, in order, on the session's event loop.
  *
- * <p>It must not block the lane. If a listener throws, the session logs the exception with the key of the watch, and the
+ * <p>It must not block the event loop. If a listener throws, the session logs the exception with the key of the watch, and the
  * listener receives the next batch.
  */
 @FunctionalInterface

@@ -6,9 +6,9 @@
  * through all of it: a <em>revision</em> is a place in the one total order of commits of a backend, the same for every
  * session; an instant is a reading of the session's {@link io.quorate.spi.Ticker}, meaningful in this process only.
  *
- * <p>Threads: results, watch batches and state changes of one session arrive on its <em>event lane</em>, in order, one
- * at a time. The lane belongs to the backend, is never its I/O thread, and must not be blocked. Dependents of a
- * returned future that are added without an executor run on the lane as well.
+ * <p>Threads: results, watch batches and state changes of one session arrive on its <em>event loop</em>, in order, one
+ * at a time. The event loop belongs to the backend, is never its I/O thread, and must not be blocked. Dependents of a
+ * returned future that are added without an executor run on the event loop as well.
  *
  * <p>Errors: every failure is a {@link io.quorate.QuorateException}, whose
  * {@link io.quorate.QuorateException#outcome() outcome} says whether the operation certainly did not happen,

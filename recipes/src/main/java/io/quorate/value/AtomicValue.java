@@ -13,7 +13,7 @@ import java.util.function.UnaryOperator;
  * One value that all clients of a backend share, and change atomically.
  *
  * <p>Every change is a replicated write: a few hundred in a second are fine, so do not use it for metrics. A blocking method waits at
- * most for the operation time-out of the client. Safe for use by many threads.
+ * most for the operation timeout of the client. Safe for use by many threads.
  *
  * @param <T> an immutable type
  */

@@ -20,7 +20,7 @@ public interface IdGenerator {
     String name();
 
     /**
-     * Returns the next id. If no reserved id is left, waits at most for the operation time-out.
+     * Returns the next id. If no reserved id is left, waits at most for the operation timeout.
      *
      * @throws BackendUnavailableException if no reserved id is left and the backend did not grant more in time
      * @throws SessionClosedException if the client is closed

@@ -1,5 +1,6 @@
 package io.quorate;
 
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,7 +9,7 @@ import io.quorate.leader.LeaderElectionOptions;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.leader.Leadership;
 import io.quorate.lock.DistributedReadWriteLock.WriteLease;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.Capabilities;
@@ -64,14 +65,6 @@ final class QuorateTest {
                 .doesNotContain("p^ssword");
     }
 
-    @Test
-    void threadsAreWaitedForHoweverLongTheLimit() throws InterruptedException {
-        CallbackThreads threads = new CallbackThreads("test", (task, delay) -> () -> {});
-        threads.callbacks().execute(() -> {});
-        threads.shutdown();
-
-        threads.awaitEnd(Duration.ofSeconds(Long.MAX_VALUE));
-    }
 
     @Test
     @SuppressWarnings("NullAway") // The test is about callers whose build does not check that.
@@ -80,7 +73,7 @@ final class QuorateTest {
         Quorate client = Quorate.openLazily(
                 model.backend(),
                 QuorateOptions.builder()
-                        .callbackExecutor(model.time().newLane("callbacks"))
+                        .callbackExecutor(model.time().newEventLoop("callbacks"))
                         .build());
         LockLease lease = model.await(client.lock("a").acquireAsync());
         WriteLease writer = model.await(client.readWriteLock("a").writeLock().acquireAsync());
@@ -109,7 +102,7 @@ final class QuorateTest {
     @Test
     void asynchronousCallsAnswerOnTheCallbackExecutor() {
         ModelFixture model = new ModelFixture(1, Duration.ZERO);
-        Executor callbacks = model.time().newLane("callbacks");
+        Executor callbacks = model.time().newEventLoop("callbacks");
         AtomicBoolean onCallbacks = new AtomicBoolean();
         Quorate client = Quorate.openLazily(
                 model.backend(),
@@ -154,8 +147,8 @@ final class QuorateTest {
                 .failsWithin(Duration.ofSeconds(30))
                 .withThrowableThat()
                 .havingCause()
-                .isInstanceOf(IllegalStateException.class)
-                .withMessageContaining("its client is closed");
+                .isInstanceOf(SessionClosedException.class)
+                .withMessageContaining("this client is closed");
     }
 
     @Test
@@ -164,7 +157,7 @@ final class QuorateTest {
         Quorate client = Quorate.openLazily(
                 model.backend(),
                 QuorateOptions.builder()
-                        .callbackExecutor(model.time().newLane("callbacks"))
+                        .callbackExecutor(model.time().newEventLoop("callbacks"))
                         .build());
         LeaderElection election = client.leaderElection("a", leadership -> {});
         election.start();
@@ -172,8 +165,8 @@ final class QuorateTest {
         model.await(client.closeAsync());
 
         assertThatThrownBy(election::start)
-                .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("its client is closed");
+                .isInstanceOf(SessionClosedException.class)
+                .hasMessageContaining("this client is closed");
         model.close();
     }
 

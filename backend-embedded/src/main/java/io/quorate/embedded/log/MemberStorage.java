@@ -2,7 +2,7 @@ package io.quorate.embedded.log;
 
 import io.quorate.embedded.zab.EpochPromise;
 import io.quorate.embedded.zab.LogPoint;
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

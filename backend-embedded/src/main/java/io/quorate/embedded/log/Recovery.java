@@ -1,7 +1,7 @@
 package io.quorate.embedded.log;
 
 import io.quorate.embedded.zab.LogPoint;
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import io.quorate.embedded.zab.Event;
 import io.quorate.embedded.zab.LogRecord;
 import io.quorate.embedded.zab.RoleName;
 import io.quorate.embedded.zab.StorageCompletion;
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.quorate.embedded.member;
 
 import io.quorate.embedded.log.FreeSpace;
 import io.quorate.embedded.log.MemberStorage;
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;

@@ -1,6 +1,6 @@
 package io.quorate.embedded.member;
 
-import static io.quorate.spi.internal.Printable.printable;
+import static io.quorate.internal.Printable.printable;
 
 import io.quorate.embedded.log.DiskFullException;
 import io.quorate.embedded.log.FreeSpace;
@@ -14,7 +14,7 @@ import io.quorate.embedded.zab.Event;
 import io.quorate.embedded.zab.LogPoint;
 import io.quorate.embedded.zab.LogRecord;
 import io.quorate.embedded.zab.StorageCompletion;
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayDeque;

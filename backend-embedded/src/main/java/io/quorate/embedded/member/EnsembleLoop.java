@@ -1,7 +1,7 @@
 package io.quorate.embedded.member;
 
 import io.quorate.embedded.transport.Driving;
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;

@@ -1,6 +1,6 @@
 package io.quorate.embedded.member;
 
-import static io.quorate.spi.internal.Printable.printable;
+import static io.quorate.internal.Printable.printable;
 
 import io.quorate.embedded.transport.Transport;
 import io.quorate.embedded.tree.StateMachine;

@@ -7,16 +7,16 @@ import java.util.PriorityQueue;
 import java.util.function.LongConsumer;
 
 /**
- * Finds the sessions that an established leader has not heard of for their time-out.
+ * Finds the sessions that an established leader has not heard of for their timeout.
  *
  * <p>A leader that was paused, by a garbage collection for example, cannot tell the silence of a client from its own deafness. A pause therefore
  * counts as silence for a short time only, whatever its length. It still counts, so that a leader that pauses again and again ends the sessions
- * of dead clients. A leader that pauses for longer than the election time-out, which is twice that short time, is replaced. So a session ends
- * within two time-outs after the last sign of life, or after the last change of leader if that was later: a new leader begins each time-out
+ * of dead clients. A leader that pauses for longer than the election timeout, which is twice that short time, is replaced. So a session ends
+ * within two timeouts after the last sign of life, or after the last change of leader if that was later: a new leader begins each timeout
  * again, because it does not know what the former one has heard.
  *
  * <p>A sign of life only notes the time. A session is looked at when it would end had nothing been heard since it was last looked
- * at, so that idle time costs one look per session and time-out, however many there are. Confined to the member's thread.
+ * at, so that idle time costs one look per session and timeout, however many there are. Confined to the member's thread.
  */
 final class SessionExpiry {
 
@@ -91,7 +91,7 @@ final class SessionExpiry {
         }
     }
 
-    /** Names each session that was silent for more than its time-out, once. */
+    /** Names each session that was silent for more than its timeout, once. */
     void look(long nowNanos, LongConsumer expired) {
         long now = listeningTime(nowNanos);
         for (Heard next = looks.peek(); next != null && now - next.lookAt > 0; next = looks.peek()) {

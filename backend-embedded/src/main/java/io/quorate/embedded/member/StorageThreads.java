@@ -1,7 +1,7 @@
 package io.quorate.embedded.member;
 
 import io.quorate.embedded.transport.Driving;
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;

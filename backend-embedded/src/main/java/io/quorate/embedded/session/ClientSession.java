@@ -1,6 +1,6 @@
 package io.quorate.embedded.session;
 
-import static io.quorate.spi.internal.Printable.printable;
+import static io.quorate.internal.Printable.printable;
 
 import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
@@ -21,7 +21,7 @@ import io.quorate.embedded.tree.TreeLimits;
 import io.quorate.spi.Capabilities;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
-import io.quorate.spi.Scheduler;
+import io.quorate.spi.EventLoop;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.SessionState;
@@ -31,7 +31,7 @@ import io.quorate.spi.Ticket;
 import io.quorate.spi.TicketName;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchListener;
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -57,7 +57,7 @@ public final class ClientSession implements Session {
 
     final EmbeddedBackend backend;
     final FrontEnd frontEnd;
-    final EventLane lane;
+    final ClosableEventLoop eventLoop;
     final Namespace namespace;
     final PublishedState state;
     final Renewal renewal;
@@ -67,10 +67,10 @@ public final class ClientSession implements Session {
     private final SessionId id;
     private volatile boolean closing;
 
-    ClientSession(EmbeddedBackend backend, EventLane lane, SessionOptions options, long id, long sentNanos) {
+    ClientSession(EmbeddedBackend backend, ClosableEventLoop eventLoop, SessionOptions options, long id, long sentNanos) {
         this.backend = backend;
         this.frontEnd = backend.frontEnd;
-        this.lane = lane;
+        this.eventLoop = eventLoop;
         this.options = options;
         this.namespace = new Namespace(options.namespace());
         this.id = new SessionId(id);
@@ -113,8 +113,8 @@ public final class ClientSession implements Session {
     }
 
     @Override
-    public Scheduler scheduler() {
-        return lane;
+    public EventLoop eventLoop() {
+        return eventLoop;
     }
 
     @Override
@@ -219,7 +219,7 @@ public final class ClientSession implements Session {
     }
 
     private <T extends @Nullable Object> CompletableFuture<T> add(Operation<T> operation) {
-        frontEnd.submit(lane, () -> core.link.add(operation));
+        frontEnd.submit(eventLoop, () -> core.link.add(operation));
         return operation.future;
     }
 
@@ -233,7 +233,7 @@ public final class ClientSession implements Session {
             throw over();
         }
         watch.admit();
-        frontEnd.submit(lane, () -> core.add(watch));
+        frontEnd.submit(eventLoop, () -> core.add(watch));
         return watch;
     }
 
@@ -250,7 +250,7 @@ public final class ClientSession implements Session {
     public CompletableFuture<Void> closeAsync() {
         if (!closing) {
             closing = true;
-            frontEnd.submit(lane, core::requestClose);
+            frontEnd.submit(eventLoop, core::requestClose);
         }
         return core.end.copy();
     }
@@ -259,7 +259,7 @@ public final class ClientSession implements Session {
     public void close() {
         frontEnd.awaitEnd(
                 closeAsync(),
-                List.of(lane),
+                List.of(eventLoop),
                 e -> log.warn("{} was not closed in time; the ensemble will expire it", this, e));
     }
 
@@ -291,7 +291,7 @@ public final class ClientSession implements Session {
 
     /** Lets messages of this session get lost from now on, or none if {@code present} is {@code null}. Any thread may call this. */
     public void interfere(@Nullable Interference present) {
-        frontEnd.submit(lane, () -> core.link.interfere(present));
+        frontEnd.submit(eventLoop, () -> core.link.interfere(present));
     }
 
     @Override

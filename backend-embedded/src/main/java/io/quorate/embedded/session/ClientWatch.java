@@ -5,7 +5,7 @@ import io.quorate.QuorateException;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
 import io.quorate.spi.WatchListener;
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 
@@ -69,11 +69,11 @@ final class ClientWatch implements Watch {
     public void close() {
         if (closed.compareAndSet(false, true)) {
             release();
-            session.frontEnd.submit(session.lane, () -> session.core.link.watches.remove(this));
+            session.frontEnd.submit(session.eventLoop, () -> session.core.link.watches.remove(this));
         }
     }
 
-    // ---- on the lane
+    // ---- on the event loop
 
     void deliver(WatchBatch batch) {
         if (closed.get()) {

@@ -11,7 +11,7 @@ import io.quorate.spi.Capabilities;
 import io.quorate.spi.OpenSession;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -46,7 +46,7 @@ public final class EmbeddedBackend implements Backend {
     private final Consumer<EmbeddedBackend> onClose;
     private final AtomicInteger opened = new AtomicInteger();
     private final Set<ClientSession> sessions = ConcurrentHashMap.newKeySet();
-    private final Set<EventLane> lanes = ConcurrentHashMap.newKeySet();
+    private final Set<ClosableEventLoop> eventLoops = ConcurrentHashMap.newKeySet();
 
     /** Each fails a question that the loop has not answered. */
     private final Set<Runnable> unanswered = ConcurrentHashMap.newKeySet();
@@ -87,16 +87,16 @@ public final class EmbeddedBackend implements Backend {
         } catch (BackendUnavailableException e) {
             return CompletableFuture.failedFuture(e);
         }
-        EventLane lane;
+        ClosableEventLoop eventLoop;
         try {
-            lane = frontEnd.lanes.open("quorate-session-" + options.ownerName() + "-" + opened.incrementAndGet());
+            eventLoop = frontEnd.eventLoops.open("quorate-session-" + options.ownerName() + "-" + opened.incrementAndGet());
         } catch (Throwable e) {
             // For example, the process may have as many threads as it can.
             frontEnd.admission.sessions.giveBack(1);
             throw e;
         }
-        lanes.add(lane);
-        SessionOpening opening = new SessionOpening(this, options, lane);
+        eventLoops.add(eventLoop);
+        SessionOpening opening = new SessionOpening(this, options, eventLoop);
         frontEnd.submit(opening::begin);
         startFailure.thenAccept(failure -> {
             if (failure != null) {
@@ -115,11 +115,11 @@ public final class EmbeddedBackend implements Backend {
 
     void ended(ClientSession session) {
         sessions.remove(session);
-        laneEnded(session.lane);
+        eventLoopEnded(session.eventLoop);
     }
 
-    void laneEnded(EventLane lane) {
-        if (lanes.remove(lane)) {
+    void eventLoopEnded(ClosableEventLoop eventLoop) {
+        if (eventLoops.remove(eventLoop)) {
             frontEnd.admission.sessions.giveBack(1);
         }
     }
@@ -142,9 +142,9 @@ public final class EmbeddedBackend implements Backend {
         return mayConnect ? frontEnd.servingMember(0) : null;
     }
 
-    /** Returns the lanes that have not ended. */
-    public List<EventLane> lanes() {
-        return List.copyOf(lanes);
+    /** Returns the event loops that have not ended. */
+    public List<ClosableEventLoop> eventLoops() {
+        return List.copyOf(eventLoops);
     }
 
     @Override
@@ -170,15 +170,15 @@ public final class EmbeddedBackend implements Backend {
      * Has the loop answer a question.
      *
      * @param question runs on the loop, and completes the answer there, now or later
-     * @return completes on a lane, because what depends on it may block; or exceptionally when this client is closed
+     * @return completes on an event loop, because what depends on it may block; or exceptionally when this client is closed
      */
     private <T> CompletableFuture<T> ask(Consumer<CompletableFuture<T>> question) {
-        EventLane lane = frontEnd.lanes.open("quorate-answer");
+        ClosableEventLoop eventLoop = frontEnd.eventLoops.open("quorate-answer");
         CompletableFuture<T> answer = new CompletableFuture<>();
         CompletableFuture<T> told = new CompletableFuture<>();
         Runnable fail = () -> told.completeExceptionally(closedException());
         unanswered.add(fail);
-        answer.thenAccept(known -> lane.finish(() -> told.complete(known)));
+        answer.thenAccept(known -> eventLoop.finish(() -> told.complete(known)));
         told.whenComplete((known, failure) -> {
             unanswered.remove(fail);
             answer.cancel(false);
@@ -240,7 +240,7 @@ public final class EmbeddedBackend implements Backend {
                 sessions.stream().map(ClientSession::closeAsync).toArray(CompletableFuture<?>[]::new);
         frontEnd.awaitEnd(
                 CompletableFuture.allOf(ends),
-                lanes(),
+                eventLoops(),
                 e -> log.warn("not all sessions were closed in time; the ensemble will expire them", e));
         if (first) {
             onClose.accept(this);

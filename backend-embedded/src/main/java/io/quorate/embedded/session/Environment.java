@@ -4,12 +4,12 @@ import io.quorate.embedded.member.MemberStore;
 import io.quorate.embedded.transport.InMemoryNetwork;
 import io.quorate.embedded.transport.Network;
 import io.quorate.spi.Ticker;
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.util.function.LongSupplier;
 import org.slf4j.ILoggerFactory;
 
 /**
- * The surroundings of an ensemble: its clocks, the network between its members, their storage, and the event lanes of its sessions.
+ * The surroundings of an ensemble: its clocks, the network between its members, their storage, and the event loops of its sessions.
  *
  * <p>An ensemble asks for each of them when it needs it, and keeps the result. By default these are the clocks and the heap of this process, and
  * connections and storage without faults. Tests supply {@linkplain Factory another environment} that injects faults.
@@ -62,9 +62,9 @@ public interface Environment {
         return Ticker.system();
     }
 
-    /** Returns what makes the lanes of the sessions; asked once. */
-    default EventLane.Factory lanes(EventLane.Factory lanes) {
-        return lanes;
+    /** Returns what makes the event loops of the sessions; asked once. */
+    default ClosableEventLoop.Factory eventLoops(ClosableEventLoop.Factory eventLoops) {
+        return eventLoops;
     }
 
     /** Returns the source of the loggers of the ensemble and its members. */

@@ -25,7 +25,7 @@ public final class FrontEnd {
 
     static final Duration RETRY_DELAY = Duration.ofMillis(5);
 
-    final EventLane.Factory lanes;
+    final ClosableEventLoop.Factory eventLoops;
     final Ticker ticker;
     final RandomGenerator random;
     final Duration connectionTimeout;
@@ -38,7 +38,7 @@ public final class FrontEnd {
     private final Runnable wakeUp;
     private final Timers timers;
     private final ConcurrentLinkedQueue<Runnable> commands = new ConcurrentLinkedQueue<>();
-    private final List<LaneOutbox> outboxes = new ArrayList<>();
+    private final List<EventLoopOutbox> outboxes = new ArrayList<>();
     private boolean leaving;
     private long roundNanos;
     private long seenVersion = -1;
@@ -51,7 +51,7 @@ public final class FrontEnd {
      * @param members returns the members that run in this process
      * @param wakeUp wakes the loop
      * @param timers those of the sessions, which {@link #runOnce} runs, with the time of the sessions
-     * @param lanes makes the event lanes of the sessions
+     * @param eventLoops makes the event loops of the sessions
      * @param random where passwords and ticket ids come from
      * @param connectionTimeout how long to wait for an ensemble that does not serve
      * @param heap bounds what all sessions together may ask for at a time
@@ -60,7 +60,7 @@ public final class FrontEnd {
             Supplier<List<Member>> members,
             Runnable wakeUp,
             Timers timers,
-            EventLane.Factory lanes,
+            ClosableEventLoop.Factory eventLoops,
             RandomGenerator random,
             Duration connectionTimeout,
             HeapBudget heap) {
@@ -69,7 +69,7 @@ public final class FrontEnd {
         this.wakeUp = wakeUp;
         this.timers = timers;
         this.ticker = timers.ticker;
-        this.lanes = lanes;
+        this.eventLoops = eventLoops;
         this.random = random;
         this.connectionTimeout = connectionTimeout;
         this.roundNanos = ticker.nanos();
@@ -86,10 +86,10 @@ public final class FrontEnd {
         wakeUp.run();
     }
 
-    /** Gives the loop a command of a session. The caller runs it itself if it carries the session's lane. Any thread may call this. */
-    void submit(EventLane lane, Runnable command) {
+    /** Gives the loop a command of a session. The caller runs it itself if it carries the session's event loop. Any thread may call this. */
+    void submit(ClosableEventLoop eventLoop, Runnable command) {
         commands.add(command);
-        if (!lane.willHelp()) {
+        if (!eventLoop.willHelp()) {
             wakeUp.run();
         }
     }
@@ -137,17 +137,17 @@ public final class FrontEnd {
     }
 
     /** Empties an outbox at the next round of the loop. */
-    void handOverSoon(LaneOutbox outbox) {
+    void handOverSoon(EventLoopOutbox outbox) {
         outboxes.add(outbox);
         wakeUp.run();
     }
 
-    /** Hands the results so far over to the lanes. The loop calls this. */
+    /** Hands the results so far over to the event loops. The loop calls this. */
     public void handOver() {
         if (outboxes.size() > 1) {
-            lanes.offerTogether(() -> outboxes.forEach(LaneOutbox::handOver));
+            eventLoops.offerTogether(() -> outboxes.forEach(EventLoopOutbox::handOver));
         } else {
-            outboxes.forEach(LaneOutbox::handOver);
+            outboxes.forEach(EventLoopOutbox::handOver);
         }
         outboxes.clear();
     }
@@ -203,19 +203,19 @@ public final class FrontEnd {
     }
 
     /**
-     * Waits for the end of some sessions and of their lanes. A caller that is on one of the lanes does not wait.
+     * Waits for the end of some sessions and of their event loops. A caller that is on one of the event loops does not wait.
      *
      * @param onFailure called if the sessions do not end in time
      */
-    void awaitEnd(CompletableFuture<?> end, List<EventLane> ending, Consumer<Exception> onFailure) {
-        if (ending.stream().anyMatch(EventLane::isOnLane)) {
+    void awaitEnd(CompletableFuture<?> end, List<ClosableEventLoop> ending, Consumer<Exception> onFailure) {
+        if (ending.stream().anyMatch(ClosableEventLoop::inEventLoop)) {
             return;
         }
         long limit = connectionTimeout.toMillis() + 1000;
         try {
             end.get(limit, TimeUnit.MILLISECONDS);
-            for (EventLane lane : ending) {
-                lane.join(limit);
+            for (ClosableEventLoop eventLoop : ending) {
+                eventLoop.join(limit);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

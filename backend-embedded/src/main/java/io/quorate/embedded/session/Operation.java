@@ -60,7 +60,7 @@ abstract class Operation<T extends @Nullable Object> {
     /** Takes the result from the state if that is recent enough; returns whether it is. */
     abstract boolean capture(StateMachine state);
 
-    /** Completes the future. The lane calls this. */
+    /** Completes the future. The event loop calls this. */
     abstract void complete();
 
     /** Returns whether the answer proves that the session was alive when the operation was sent. */

@@ -2,13 +2,13 @@ package io.quorate.embedded.session;
 
 import io.quorate.Subscription;
 import io.quorate.spi.SessionState;
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 
-/** The state of a session as its user sees it. Changed on the session's lane only, read by any thread. */
+/** The state of a session as its user sees it. Changed on the session's event loop only, read by any thread. */
 final class PublishedState {
 
     private static final Logger log = EscapingLogger.of(PublishedState.class);

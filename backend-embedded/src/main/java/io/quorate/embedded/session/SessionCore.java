@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The life of a session: it connects the session to one member after another, renews it, and ends it. Confined to the loop. States and results
- * are published on the lane.
+ * are published on the event loop.
  *
  * <p>When the user closes a session, the operations in flight end first, then CLOSED is published, and only then are the members asked to remove
  * what the session owns.
@@ -22,11 +22,11 @@ final class SessionCore {
 
     private final ClientSession session;
     private final FrontEnd frontEnd;
-    private final LaneOutbox outbox;
+    private final EventLoopOutbox outbox;
     private final Renewal renewal;
     final SessionLink link;
 
-    /** Completes on the lane when the session has ended. */
+    /** Completes on the event loop when the session has ended. */
     final CompletableFuture<@Nullable Void> end = new CompletableFuture<>();
 
     /** Whether the user has closed the session. */
@@ -41,7 +41,7 @@ final class SessionCore {
     SessionCore(ClientSession session) {
         this.session = session;
         this.frontEnd = session.frontEnd;
-        this.outbox = new LaneOutbox(frontEnd, session.lane, session.share);
+        this.outbox = new EventLoopOutbox(frontEnd, session.eventLoop, session.share);
         this.renewal = session.renewal;
         this.link = new SessionLink(this, session, outbox);
     }
@@ -151,7 +151,7 @@ final class SessionCore {
             closedPublished = true;
             outbox.offer(() -> {
                 session.state.publish(SessionState.CLOSED);
-                frontEnd.submit(session.lane, () -> {
+                frontEnd.submit(session.eventLoop, () -> {
                     mayClose = true;
                     link.closeSession();
                 });
@@ -159,10 +159,10 @@ final class SessionCore {
         }
     }
 
-    /** Runs a task on the lane, or at once if the lane has ended: the caller called while the session ended. */
+    /** Runs a task on the event loop, or at once if the event loop has ended: the caller called while the session ended. */
     private void tell(Runnable task) {
         outbox.handOver();
-        if (!session.lane.offer(task)) {
+        if (!session.eventLoop.offer(task)) {
             task.run();
         }
     }
@@ -234,8 +234,8 @@ final class SessionCore {
         publish(terminal);
         failUnanswered();
         outbox.offer(() -> watching.forEach(watch -> watch.end(session.over())));
-        // The lane refuses tasks only after the end is published, so that a caller that is refused knows of it.
-        outbox.offer(() -> session.lane.finish(() -> {
+        // The event loop refuses tasks only after the end is published, so that a caller that is refused knows of it.
+        outbox.offer(() -> session.eventLoop.finish(() -> {
             session.backend.ended(session);
             end.complete(null);
         }));

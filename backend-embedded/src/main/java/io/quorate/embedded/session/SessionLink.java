@@ -8,7 +8,7 @@ import io.quorate.embedded.tree.StateMachine;
 import io.quorate.embedded.tree.Verdict;
 import io.quorate.embedded.tree.Watcher;
 import io.quorate.spi.Read;
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,8 +40,8 @@ final class SessionLink implements Serving.Client {
     private final FrontEnd frontEnd;
     final long session;
     private final Renewal renewal;
-    private final EventLane lane;
-    private final LaneOutbox outbox;
+    private final ClosableEventLoop eventLoop;
+    private final EventLoopOutbox outbox;
     final Watches watches;
 
     private final ArrayDeque<Operation<?>> waiting = new ArrayDeque<>();
@@ -69,12 +69,12 @@ final class SessionLink implements Serving.Client {
     private @Nullable Interference interference;
     private boolean lostMessages;
 
-    SessionLink(SessionCore core, ClientSession session, LaneOutbox outbox) {
+    SessionLink(SessionCore core, ClientSession session, EventLoopOutbox outbox) {
         this.core = core;
         this.frontEnd = session.frontEnd;
         this.session = session.id().value();
         this.renewal = session.renewal;
-        this.lane = session.lane;
+        this.eventLoop = session.eventLoop;
         this.outbox = outbox;
         this.watches = new Watches(this, session.namespace, outbox);
         this.seen = this.session;
@@ -375,7 +375,7 @@ final class SessionLink implements Serving.Client {
         if (!waiting.isEmpty() || core.closing) {
             // Not at once: the member is in the middle of a step. A session that closes notices there that nothing is
             // left.
-            frontEnd.submit(lane, core::pump);
+            frontEnd.submit(eventLoop, core::pump);
         }
     }
 

@@ -21,7 +21,7 @@ final class SessionOpening {
     private final EmbeddedBackend backend;
     private final FrontEnd frontEnd;
     private final SessionOptions options;
-    private final EventLane lane;
+    private final ClosableEventLoop eventLoop;
     final CompletableFuture<Session> future = new CompletableFuture<>();
     private boolean over;
     private @Nullable Member asked;
@@ -29,11 +29,11 @@ final class SessionOpening {
     private byte @Nullable [] password;
     private long firstSentNanos;
 
-    SessionOpening(EmbeddedBackend backend, SessionOptions options, EventLane lane) {
+    SessionOpening(EmbeddedBackend backend, SessionOptions options, ClosableEventLoop eventLoop) {
         this.backend = backend;
         this.frontEnd = backend.frontEnd;
         this.options = options;
-        this.lane = lane;
+        this.eventLoop = eventLoop;
     }
 
     /** Begins, on the loop. */
@@ -93,9 +93,9 @@ final class SessionOpening {
         }
         if (result instanceof Result.Done) {
             over = true;
-            ClientSession session = new ClientSession(backend, lane, options, index, firstSentNanos);
+            ClientSession session = new ClientSession(backend, eventLoop, options, index, firstSentNanos);
             session.core.begin(member);
-            lane.offer(() -> {
+            eventLoop.offer(() -> {
                 if (!future.complete(session)) {
                     session.closeAsync();
                 }
@@ -118,8 +118,8 @@ final class SessionOpening {
     void fail(RuntimeException failure) {
         if (!over) {
             over = true;
-            lane.offer(() -> future.completeExceptionally(failure));
-            lane.finish(() -> backend.laneEnded(lane));
+            eventLoop.offer(() -> future.completeExceptionally(failure));
+            eventLoop.finish(() -> backend.eventLoopEnded(eventLoop));
         }
     }
 }

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The batches of all watches of a session on their way from the loop to the listeners. One task on the lane delivers all waiting batches.
+ * The batches of all watches of a session on their way from the loop to the listeners. One task on the event loop delivers all waiting batches.
  *
  * <p>Listeners get batches in the order in which the batches were made, across all watches: a client that watches several keys sees an
  * earlier change first. A client that waits for another ticket to leave relies on that: it has heard by then if its own ticket left
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Each connection to a member has a task of its own, which follows the change of state to CONNECTED. A task of the connection before
  * must not deliver the batch that closes the gap between the two.
  *
- * <p>If the lane does not keep up, the waiting batches of a watch are merged into one that is marked as a gap, so the number of watches
+ * <p>If the event loop does not keep up, the waiting batches of a watch are merged into one that is marked as a gap, so the number of watches
  * and keys bounds the buffer. A merged batch takes the place of its last part: the batches before it show no later state.
  */
 final class WatchDeliveries {
@@ -32,7 +32,7 @@ final class WatchDeliveries {
     /** A batch for some watches, and the link that it came over. */
     private record Delivery(WatchBatch batch, List<ClientWatch> to, long link) {}
 
-    private final LaneOutbox outbox;
+    private final EventLoopOutbox outbox;
     private final ReentrantLock lock = new ReentrantLock();
 
     /** Counts the connections to members. Confined to the loop. */
@@ -44,10 +44,10 @@ final class WatchDeliveries {
     /** How many may wait before they are merged: so many more than were left by the last time that merging takes little time on the whole. */
     private int limit = MAX_WAITING;
 
-    /** The newest link for whose batches a task is on the lane, 0 if none is. */
+    /** The newest link for whose batches a task is on the event loop, 0 if none is. */
     private long scheduled;
 
-    WatchDeliveries(LaneOutbox outbox) {
+    WatchDeliveries(EventLoopOutbox outbox) {
         this.outbox = outbox;
     }
 
@@ -111,7 +111,7 @@ final class WatchDeliveries {
         });
     }
 
-    // ---- on the lane
+    // ---- on the event loop
 
     private void deliverUpTo(long over) {
         for (Delivery next = take(over); next != null; next = take(over)) {

@@ -14,7 +14,7 @@ final class Watches {
     private final WatchDeliveries deliveries;
     private final Map<ClientWatch.Place, WatchGroup> groups = new LinkedHashMap<>();
 
-    Watches(SessionLink link, Namespace namespace, LaneOutbox outbox) {
+    Watches(SessionLink link, Namespace namespace, EventLoopOutbox outbox) {
         this.link = link;
         this.namespace = namespace;
         this.deliveries = new WatchDeliveries(outbox);

@@ -8,11 +8,11 @@
  * caller   ClientSession   checks the arguments; Admission limits what is in flight; the loop gets the Operation
  * loop     SessionLink     numbers the operation and submits it to the member, in the order of the calls
  *          Operation       takes its result when the member's state shows it
- *          LaneOutbox      hands it over together with others
- * lane     Operation       completes the future
+ *          EventLoopOutbox      hands it over together with others
+ * event loop     Operation       completes the future
  * }</pre>
  *
- * <p>A caller that waits runs the loop and its lane itself, so that no other thread needs to wake up.
+ * <p>A caller that waits runs the loop and its event loop itself, so that no other thread needs to wake up.
  *
  * <h2>Invariants</h2>
  *
@@ -24,7 +24,7 @@
  *   <li>Over a new connection the watches resume first, so that no reply overtakes the batch that closes a gap.
  *   <li>A write waits for earlier reads of the same keys. A read that is repeated at another member would show it.
  *   <li>{@code provenUntilNanos} grows only by messages that were sent once, and confirmed over the same connection.
- *   <li>States, results and batches are published on the lane, in the order in which the loop learned of them. CLOSED is published before the
+ *   <li>States, results and batches are published on the event loop, in the order in which the loop learned of them. CLOSED is published before the
  *       members hear that the session closes.
  *   <li>Memory is bounded: {@code Admission} limits operations and watches before they are queued, and the batches that wait for a slow listener
  *       are merged into one gap.

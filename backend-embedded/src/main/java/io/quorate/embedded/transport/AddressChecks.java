@@ -1,6 +1,6 @@
 package io.quorate.embedded.transport;
 
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.io.IOException;
 import java.security.PublicKey;
 import java.util.Map;

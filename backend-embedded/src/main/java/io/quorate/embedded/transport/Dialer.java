@@ -1,7 +1,7 @@
 package io.quorate.embedded.transport;
 
 import io.quorate.embedded.zab.ZabConfig;
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -303,7 +303,7 @@ final class Dialer {
         throw failure;
     }
 
-    /** Sets the options of a new socket. It gets no time-out, see {@link PendingHandshakes} and {@link TcpLink#closeIfSilent}. */
+    /** Sets the options of a new socket. It gets no timeout, see {@link PendingHandshakes} and {@link TcpLink#closeIfSilent}. */
     static void prepare(Socket socket) throws IOException {
         socket.setTcpNoDelay(true);
         socket.setKeepAlive(true);

@@ -1,6 +1,6 @@
 package io.quorate.embedded.transport;
 
-import static io.quorate.spi.internal.Printable.printable;
+import static io.quorate.internal.Printable.printable;
 
 import java.io.IOException;
 import java.nio.file.Files;

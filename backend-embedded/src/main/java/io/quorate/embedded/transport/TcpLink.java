@@ -1,6 +1,6 @@
 package io.quorate.embedded.transport;
 
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -135,7 +135,7 @@ final class TcpLink {
     }
 
     /**
-     * Ends the connection if one read has waited for longer than the allowed silence. A time-out of the socket would
+     * Ends the connection if one read has waited for longer than the allowed silence. A timeout of the socket would
      * cost two more system calls for each message, and would take a pause of this process for silence.
      *
      * @param nanos the time since the last call, without pauses of this process

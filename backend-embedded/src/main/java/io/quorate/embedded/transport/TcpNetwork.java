@@ -1,9 +1,9 @@
 package io.quorate.embedded.transport;
 
-import static io.quorate.spi.internal.Printable.printable;
+import static io.quorate.internal.Printable.printable;
 
 import io.quorate.embedded.zab.MemberList;
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.ServerSocket;

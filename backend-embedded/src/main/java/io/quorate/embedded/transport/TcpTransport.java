@@ -1,7 +1,7 @@
 package io.quorate.embedded.transport;
 
 import io.quorate.embedded.zab.MemberList;
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.util.ArrayList;

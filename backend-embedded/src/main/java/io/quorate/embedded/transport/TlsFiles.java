@@ -1,10 +1,10 @@
 package io.quorate.embedded.transport;
 
-import static io.quorate.spi.internal.Printable.printable;
+import static io.quorate.internal.Printable.printable;
 
 import io.quorate.Bytes;
-import io.quorate.spi.internal.EscapingLogger;
-import io.quorate.spi.internal.PlainText;
+import io.quorate.internal.EscapingLogger;
+import io.quorate.internal.PlainText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -202,7 +202,7 @@ public record TlsFiles(Path certificate, Path privateKey, Path trusted) {
         if (Files.size(file) > MAX_BYTES) {
             throw invalid(file + " exceeds " + MAX_BYTES + " bytes, which is too long for certificates", null);
         }
-        return PlainText.document(Bytes.of(Files.readAllBytes(file)));
+        return PlainText.document(Files.readAllBytes(file));
     }
 
     private static List<X509Certificate> certificates(Path file) throws IOException {

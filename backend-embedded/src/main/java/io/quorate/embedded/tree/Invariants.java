@@ -1,6 +1,6 @@
 package io.quorate.embedded.tree;
 
-import static io.quorate.spi.internal.Printable.printable;
+import static io.quorate.internal.Printable.printable;
 
 import java.util.HashMap;
 import java.util.HashSet;

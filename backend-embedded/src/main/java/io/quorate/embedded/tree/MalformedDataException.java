@@ -1,6 +1,6 @@
 package io.quorate.embedded.tree;
 
-import static io.quorate.spi.internal.Printable.printable;
+import static io.quorate.internal.Printable.printable;
 
 /**
  * Thrown by a decoder if its input is not a valid transaction, request, snapshot or message.

@@ -1,6 +1,6 @@
 package io.quorate.embedded.tree;
 
-import static io.quorate.spi.internal.Printable.printable;
+import static io.quorate.internal.Printable.printable;
 
 import io.quorate.Bytes;
 import io.quorate.Commit;
@@ -49,7 +49,7 @@ public sealed interface Request {
      * Opens a session.
      *
      * @param password 128 random bits from the member that serves the client
-     * @param timeoutMillis the granted time-out, positive
+     * @param timeoutMillis the granted timeout, positive
      * @param ownerName the name that people see; 1 to 128 characters
      */
     @SuppressWarnings("ArrayRecordComponent")
@@ -63,7 +63,7 @@ public sealed interface Request {
                 throw new IllegalArgumentException("a password has " + Txn.OpenSession.PASSWORD_BYTES + " bytes");
             }
             if (timeoutMillis <= 0) {
-                throw new IllegalArgumentException("a session time-out must be positive, but is " + timeoutMillis);
+                throw new IllegalArgumentException("a session timeout must be positive, but is " + timeoutMillis);
             }
             if (ownerName.isEmpty() || ownerName.length() > MAX_OWNER_NAME) {
                 throw new IllegalArgumentException("an owner name has 1 to " + MAX_OWNER_NAME + " characters");

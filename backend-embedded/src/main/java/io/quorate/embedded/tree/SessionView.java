@@ -4,7 +4,7 @@ package io.quorate.embedded.tree;
  * A session of the replicated state, for display and for the leader's clock.
  *
  * @param id the index of the transaction that opened it
- * @param timeoutMillis the granted time-out
+ * @param timeoutMillis the granted timeout
  * @param ownerName the name that people see
  * @param ephemerals the number of nodes that it owns
  */

@@ -27,7 +27,7 @@ public sealed interface Txn extends Verdict {
      * Opens a session, whose id is the index of this transaction.
      *
      * @param password 128 random bits
-     * @param timeoutMillis the granted time-out
+     * @param timeoutMillis the granted timeout
      * @param ownerName the name that people see
      * @param timeMillis the leader's wall clock
      */

@@ -168,7 +168,7 @@ public final class TxnCodec {
         int timeoutMillis = input.count(Integer.MAX_VALUE);
         String ownerName = input.text(Request.OpenSession.MAX_OWNER_NAME * 3);
         if (timeoutMillis == 0 || ownerName.isEmpty() || ownerName.length() > Request.OpenSession.MAX_OWNER_NAME) {
-            throw new MalformedDataException("a session needs a time-out and an owner name");
+            throw new MalformedDataException("a session needs a timeout and an owner name");
         }
         return new Txn.OpenSession(password, timeoutMillis, ownerName, input.signed());
     }

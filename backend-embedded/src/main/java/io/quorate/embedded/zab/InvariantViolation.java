@@ -1,6 +1,6 @@
 package io.quorate.embedded.zab;
 
-import static io.quorate.spi.internal.Printable.printable;
+import static io.quorate.internal.Printable.printable;
 
 /** Thrown if an invariant of the protocol is violated. The member halts, because a wrong answer is worse than none. */
 final class InvariantViolation extends RuntimeException {

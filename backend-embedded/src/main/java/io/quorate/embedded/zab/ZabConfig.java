@@ -57,7 +57,7 @@ public record ZabConfig(
         return raisesTo < format;
     }
 
-    /** Returns the default times, for a tick of a tenth of the election time-out. */
+    /** Returns the default times, for a tick of a tenth of the election timeout. */
     public static ZabConfig of(int self, long incarnation, List<Integer> members, int raisesTo) {
         return new ZabConfig(self, incarnation, members, 3, 10, 40, 1, 100, 65_536, NEWEST_FORMAT, raisesTo);
     }

@@ -10,7 +10,7 @@ import io.quorate.embedded.tree.Result;
 import io.quorate.embedded.tree.SessionView;
 import io.quorate.embedded.tree.Txn;
 import io.quorate.embedded.zookeeper.Replies.Exchange;
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -32,7 +32,7 @@ final class Client {
 
     private static final Logger log = EscapingLogger.of(Client.class);
 
-    /** The range of session time-outs that are granted, as for the sessions of this process. */
+    /** The range of session timeouts that are granted, as for the sessions of this process. */
     static final long MIN_TIMEOUT_MILLIS = 100;
 
     static final long MAX_TIMEOUT_MILLIS = 60_000;

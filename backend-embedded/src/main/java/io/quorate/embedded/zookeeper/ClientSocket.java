@@ -1,7 +1,7 @@
 package io.quorate.embedded.zookeeper;
 
 import io.quorate.embedded.tree.MalformedDataException;
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.io.EOFException;
 import java.io.IOException;
 import java.lang.ref.WeakReference;

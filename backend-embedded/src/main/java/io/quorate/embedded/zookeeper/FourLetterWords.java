@@ -5,7 +5,7 @@ import io.quorate.embedded.member.DiskFigures;
 import io.quorate.embedded.member.Member;
 import io.quorate.embedded.tree.SessionView;
 import io.quorate.embedded.zab.RoleName;
-import io.quorate.spi.internal.Printable;
+import io.quorate.internal.Printable;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package io.quorate.embedded.zookeeper;
 
-import static io.quorate.spi.internal.Printable.printable;
+import static io.quorate.internal.Printable.printable;
 
 /** Ends the work on a request that has reached a limit. The client gets an error and keeps its connection. */
 final class LimitReachedException extends RuntimeException {

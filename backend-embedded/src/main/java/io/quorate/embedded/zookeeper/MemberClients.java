@@ -4,7 +4,7 @@ import io.quorate.embedded.member.Member;
 import io.quorate.embedded.member.Serving;
 import io.quorate.embedded.tree.NodeChange;
 import io.quorate.embedded.tree.Txn;
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.quorate.embedded.zookeeper;
 
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import org.slf4j.Logger;
 
 /** The memory, the time and the log that all connections of a port share, whichever member serves them. */

@@ -2,7 +2,7 @@ package io.quorate.embedded.zookeeper;
 
 import io.quorate.embedded.session.Interference;
 import io.quorate.embedded.tree.MalformedDataException;
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;

@@ -1,6 +1,6 @@
 package io.quorate.embedded.zookeeper;
 
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import org.slf4j.Logger;
 
 /** Refuses SASL and requests of unknown types. The connection ends after the answer, as at a ZooKeeper server. */

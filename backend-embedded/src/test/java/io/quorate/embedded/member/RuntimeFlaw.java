@@ -28,10 +28,10 @@ public enum RuntimeFlaw {
     MESSAGE_LOST,
     /** Clocks run at rates that differ by more than a session's proof allows for. */
     CLOCKS_TOO_DIFFERENT,
-    /** The tasks of a lane run in another order: a reply overtakes a batch. */
-    LANE_OUT_OF_ORDER,
-    /** A task of a lane is lost: a batch, a reply or a change of state. */
-    LANE_LOSES_TASK,
+    /** The tasks of an event loop run in another order: a reply overtakes a batch. */
+    EVENT_LOOP_OUT_OF_ORDER,
+    /** A task of an event loop is lost: a batch, a reply or a change of state. */
+    EVENT_LOOP_LOSES_TASK,
     /** A retry is sent with a number of its own, and carried out again. */
     RETRY_RENUMBERED,
     /** An operation is attributed to another session. */

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A leader ends the sessions that it has not heard of for their time-out, and none that it could not have heard of. */
+/** A leader ends the sessions that it has not heard of for their timeout, and none that it could not have heard of. */
 class SessionExpiryTest {
 
     private static final long TIMEOUT = 1_000;

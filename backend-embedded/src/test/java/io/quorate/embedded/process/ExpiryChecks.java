@@ -15,7 +15,7 @@ final class ExpiryChecks {
 
     /**
      * Returns one line for each remaining session of a process that is not alive. These are violations if the processes
-     * have been dead for longer than the session time-out.
+     * have been dead for longer than the session timeout.
      *
      * @param alive the name prefixes of the sessions of the living processes
      */

@@ -164,7 +164,7 @@ final class FaultInjection {
         return new HashSet<>(ids.subList(0, 1 + random.nextInt(ids.size() - 1)));
     }
 
-    /** Returns a random duration. Most are about as long as an election, a few exceed the session time-out. */
+    /** Returns a random duration. Most are about as long as an election, a few exceed the session timeout. */
     private long disturbedMillis() {
         return random.nextInt(4) == 0
                 ? SESSION_MILLIS + random.nextInt(SESSION_MILLIS)
@@ -218,10 +218,10 @@ final class FaultInjection {
         ensemble.start(victim);
     }
 
-    /** Pauses a process for up to three session time-outs. */
+    /** Pauses a process for up to three session timeouts. */
     private void stopProcess(int victim) throws Exception {
         boolean isLong = random.nextInt(3) == 0;
-        count(isLong ? "SIGSTOP beyond the session time-out" : "SIGSTOP");
+        count(isLong ? "SIGSTOP beyond the session timeout" : "SIGSTOP");
         RunningMember member = ensemble.member(victim).orElseThrow();
         member.pause();
         try {

@@ -12,7 +12,7 @@ import io.quorate.QuorateOptions;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.embedded.EnsembleMember;
 import io.quorate.embedded.MemberOptions;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;

@@ -112,7 +112,7 @@ final class PortClient implements AutoCloseable {
         return "failed " + open.getSessionId() + " the parent was missing";
     }
 
-    /** Closes the session, or leaves it to its time-out if no member answers. */
+    /** Closes the session, or leaves it to its timeout if no member answers. */
     @Override
     public void close() {
         ZooKeeper open = client;

@@ -20,12 +20,12 @@ class SessionLimitTest {
 
     private long now;
 
-    private EmbeddedBackend backend(EventLane.Factory lanes) {
+    private EmbeddedBackend backend(ClosableEventLoop.Factory eventLoops) {
         FrontEnd frontEnd = new FrontEnd(
                 List::of,
                 () -> {},
                 new Timers(() -> now, due -> {}),
-                lanes,
+                eventLoops,
                 new Random(1),
                 Duration.ofSeconds(1),
                 new HeapBudget(1L << 30));
@@ -35,7 +35,7 @@ class SessionLimitTest {
 
     @Test
     void sessionsThatAreBeingOpenedAreLimited() {
-        EmbeddedBackend backend = backend(new SteppedLanes(() -> now, () -> {}, () -> {}));
+        EmbeddedBackend backend = backend(new SteppedEventLoops(() -> now, () -> {}, () -> {}));
         List<CompletableFuture<Session>> openings = new ArrayList<>();
         for (int i = 0; i < Admission.MAX_SESSIONS; i++) {
             openings.add(backend.open(SessionOptions.builder("many").build()));

@@ -8,7 +8,7 @@ import io.quorate.embedded.session.Interference;
 import io.quorate.embedded.session.Timers;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
-import io.quorate.spi.Scheduler;
+import io.quorate.spi.EventLoop;
 import io.quorate.spi.Session;
 import io.quorate.spi.Ticker;
 import java.time.Duration;
@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** A simulated client process: the real sessions and lanes, with their own clock. */
+/** A simulated client process: the real sessions and event loops, with their own clock. */
 public final class ClientProcess {
 
     /** The part of the process that the simulation does not know. */
@@ -34,39 +34,39 @@ public final class ClientProcess {
     private final EngineWorld world;
     private final int number;
     private final SimClock clock;
-    private final long laneDelay;
+    private final long eventLoopDelay;
     private final Resident resident;
-    private final SimLanes lanes;
+    private final SimEventLoops eventLoops;
     private final FrontEnd frontEnd;
     private double preemption;
     private boolean paused;
     private boolean dead;
     private boolean runPlanned;
-    private boolean lanesPlanned;
+    private boolean eventLoopsPlanned;
     private long nextTimer = Long.MAX_VALUE;
 
-    ClientProcess(EngineWorld world, int number, SimClock clock, long laneDelay, Resident resident) {
+    ClientProcess(EngineWorld world, int number, SimClock clock, long eventLoopDelay, Resident resident) {
         this.world = world;
         this.number = number;
         this.clock = clock;
-        this.laneDelay = laneDelay;
+        this.eventLoopDelay = eventLoopDelay;
         this.resident = resident;
-        this.lanes = new SimLanes(world.flaw(), clock, this::planLanes, this::planTimer);
+        this.eventLoops = new SimEventLoops(world.flaw(), clock, this::planEventLoops, this::planTimer);
         RandomGenerator bits = world.random()::next;
         this.frontEnd = new FrontEnd(
                 world::members,
                 this::planRun,
                 new Timers(clock, due -> {}),
-                lanes,
+                eventLoops,
                 bits,
                 Duration.ofMillis(400),
                 new HeapBudget(1L << 30));
     }
 
-    /** Runs its lanes concurrently. With the given chance, other code observes the state between two tasks. */
-    void interleaveLanes(double chance) {
+    /** Runs its event loops concurrently. With the given chance, other code observes the state between two tasks. */
+    void interleaveEventLoops(double chance) {
         preemption = chance;
-        lanes.interleave(world.random()::below);
+        eventLoops.interleave(world.random()::below);
     }
 
     /** Returns its number. */
@@ -89,9 +89,9 @@ public final class ClientProcess {
                 frontEnd, () -> new BackendView("simulated", true, List.of()), CompletableFuture::new, client -> {});
     }
 
-    /** Returns a new lane of this process that belongs to no session. */
-    public Scheduler newLane(String name) {
-        return lanes.open(name);
+    /** Returns a new event loop of this process that belongs to no session. */
+    public EventLoop newEventLoop(String name) {
+        return eventLoops.open(name);
     }
 
     /** Returns whether the process is paused. */
@@ -121,7 +121,7 @@ public final class ClientProcess {
         if (paused || dead) {
             return;
         }
-        boolean worked = lanes.runTimers(clock.nanos());
+        boolean worked = eventLoops.runTimers(clock.nanos());
         worked |= frontEnd.runOnce();
         if (worked) {
             world.happenedAt(this);
@@ -136,7 +136,7 @@ public final class ClientProcess {
 
     private long nanosToTimer() {
         long now = clock.nanos();
-        return Math.min(frontEnd.nanosToTimer(now), lanes.nanosToTimer(now));
+        return Math.min(frontEnd.nanosToTimer(now), eventLoops.nanosToTimer(now));
     }
 
     /** Returns whether no timer is set. */
@@ -160,26 +160,26 @@ public final class ClientProcess {
         }
     }
 
-    private void planLanes() {
-        if (!lanesPlanned && !dead) {
-            lanesPlanned = true;
-            world.timeline().after(world.random().between(1, laneDelay), () -> {
-                lanesPlanned = false;
-                runLanes();
+    private void planEventLoops() {
+        if (!eventLoopsPlanned && !dead) {
+            eventLoopsPlanned = true;
+            world.timeline().after(world.random().between(1, eventLoopDelay), () -> {
+                eventLoopsPlanned = false;
+                runEventLoops();
             });
         }
     }
 
-    private void runLanes() {
+    private void runEventLoops() {
         if (paused || dead) {
             return;
         }
         boolean worked = false;
-        while (lanes.runNext()) {
+        while (eventLoops.runNext()) {
             worked = true;
             world.throwPending();
             if (preemption > 0 && world.random().chance(preemption)) {
-                planLanes();
+                planEventLoops();
                 break;
             }
         }
@@ -226,7 +226,7 @@ public final class ClientProcess {
             trace("goes on");
             paused = false;
             planRun();
-            planLanes();
+            planEventLoops();
         }
     }
 

@@ -49,9 +49,9 @@ final class EngineClient implements ClientProcess.Resident {
     private boolean closing;
     private boolean retired;
 
-    EngineClient(EngineWorld world, int number, SimClock clock, Duration timeout, long laneDelay) {
+    EngineClient(EngineWorld world, int number, SimClock clock, Duration timeout, long eventLoopDelay) {
         this.world = world;
-        this.process = world.newProcess(number, clock, laneDelay, this);
+        this.process = world.newProcess(number, clock, eventLoopDelay, this);
         this.timeout = timeout;
         this.backend = process.newBackend();
     }

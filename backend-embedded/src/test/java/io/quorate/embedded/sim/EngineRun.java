@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class EngineRun {
 
-    /** The number of election time-outs within which a connected majority must have a leader and commit. */
+    /** The number of election timeouts within which a connected majority must have a leader and commit. */
     private static final int PATIENCE = 50;
 
     private static final double LIVENESS_RUNS = 0.2;
@@ -82,8 +82,8 @@ final class EngineRun {
 
     private void addClient(int number, double drift) {
         Duration timeout = Duration.ofMillis(random.between(120, 900));
-        long laneDelay = random.chance(0.2) ? 40_000 : 200;
-        clients.add(new EngineClient(world, number, world.newClock(drift), timeout, laneDelay));
+        long eventLoopDelay = random.chance(0.2) ? 40_000 : 200;
+        clients.add(new EngineClient(world, number, world.newClock(drift), timeout, eventLoopDelay));
     }
 
     EngineWorld world() {

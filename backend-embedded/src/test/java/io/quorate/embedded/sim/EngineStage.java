@@ -52,7 +52,7 @@ final class EngineStage implements Sweepable {
             case "engine" -> start(words);
             // run 100: lets 100 ms pass
             case "run" -> world().timeline().runFor((long) (Double.parseDouble(words[1]) * 1_000));
-            // open c1 500: a client opens a session with a time-out of 500 ms
+            // open c1 500: a client opens a session with a timeout of 500 ms
             case "open" -> open(words[1], Long.parseLong(words[2]));
             // commit c1 create /a x + own /b y + update /c z + delete /d: one commit; ... x1000 fills a value up
             case "commit" -> on(words[1], (session, record) -> record.commit(session, commit(words)));

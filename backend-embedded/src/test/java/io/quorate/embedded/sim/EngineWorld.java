@@ -173,8 +173,8 @@ final class EngineWorld extends ObservedEnsemble<EngineNode> implements WatchedH
     }
 
     /** Creates a client process without faults. */
-    ClientProcess newProcess(int number, SimClock clock, long laneDelay, ClientProcess.Resident resident) {
-        ClientProcess process = new ClientProcess(this, number, clock, laneDelay, resident);
+    ClientProcess newProcess(int number, SimClock clock, long eventLoopDelay, ClientProcess.Resident resident) {
+        ClientProcess process = new ClientProcess(this, number, clock, eventLoopDelay, resident);
         processes.add(process);
         return process;
     }

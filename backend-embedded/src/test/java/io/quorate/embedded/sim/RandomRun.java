@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RandomRun {
 
-    /** The number of election time-outs within which a connected majority must have a leader and commit. */
+    /** The number of election timeouts within which a connected majority must have a leader and commit. */
     private static final int PATIENCE = 50;
 
     /** The share of runs that end with permanently broken links instead of a healed majority. */

@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
 /** The full engine with random faults, for clients of another package. It checks all properties after every event. */
 public final class SimulatedEngine {
 
-    /** The number of election time-outs within which a connected majority must have a leader and commit. */
+    /** The number of election timeouts within which a connected majority must have a leader and commit. */
     private static final int PATIENCE = 50;
 
     /** Half of the drift that recipes tolerate, because two clocks can differ by twice as much. */
     private static final double DRIFT = 0.0005;
 
-    /** The chance that other code observes a client between two tasks, if its lanes run concurrently. */
+    /** The chance that other code observes a client between two tasks, if its event loops run concurrently. */
     private static final double PREEMPTION = 0.2;
 
     private final Swarm swarm;
@@ -65,10 +65,10 @@ public final class SimulatedEngine {
 
     /** Creates a client process, which may get faults until it is {@linkplain #remove removed}. */
     public ClientProcess newProcess(int number, ClientProcess.Resident resident) {
-        long laneDelay = random.chance(0.2) ? 40_000 : 200;
-        ClientProcess process = world.newProcess(number, world.newClock(drift), laneDelay, resident);
+        long eventLoopDelay = random.chance(0.2) ? 40_000 : 200;
+        ClientProcess process = world.newProcess(number, world.newClock(drift), eventLoopDelay, resident);
         if (random.chance(0.5)) {
-            process.interleaveLanes(PREEMPTION);
+            process.interleaveEventLoops(PREEMPTION);
         }
         return process;
     }

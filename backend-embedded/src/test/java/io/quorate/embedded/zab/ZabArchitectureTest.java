@@ -8,7 +8,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import io.quorate.spi.internal.Printable;
+import io.quorate.internal.Printable;
 import org.junit.jupiter.api.Test;
 
 class ZabArchitectureTest {

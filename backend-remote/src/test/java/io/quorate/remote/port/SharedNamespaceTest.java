@@ -9,7 +9,7 @@ import io.quorate.Quorate;
 import io.quorate.QuorateOptions;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.ZooKeeperPort;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;

@@ -12,7 +12,7 @@ import io.quorate.embedded.EnsembleMember;
 import io.quorate.embedded.MemberOptions;
 import io.quorate.embedded.MemberSecurity;
 import io.quorate.embedded.ZooKeeperPortOptions;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.remote.ZooKeeperBackend;
 import io.quorate.remote.ZooKeeperOptions;
 import io.quorate.spi.Backend;

@@ -6,7 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.lock.DistributedLock;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

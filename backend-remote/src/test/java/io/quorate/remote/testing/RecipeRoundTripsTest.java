@@ -6,9 +6,9 @@ import static io.quorate.remote.testing.MeasuredClients.openQuorate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
-import io.quorate.lock.Acquirable;
+import io.quorate.lease.Acquirable;
 import io.quorate.lock.DistributedReadWriteLock.WriteLease;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.lock.SemaphoreOptions;
 import java.util.ArrayList;
 import java.util.List;

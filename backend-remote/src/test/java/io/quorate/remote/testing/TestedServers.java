@@ -41,7 +41,7 @@ public interface TestedServers {
     /** Returns the number of watches that clients hold. */
     int watches();
 
-    /** Expires a session as its time-out would, and waits until every running server has carried that out. */
+    /** Expires a session as its timeout would, and waits until every running server has carried that out. */
     void expireSession(long sessionId);
 
     /** Deletes the containers that had children and have none. */

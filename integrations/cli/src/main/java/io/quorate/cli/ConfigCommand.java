@@ -10,7 +10,7 @@ import io.quorate.config.ConfigPublisher.Publication;
 import io.quorate.config.ConfigPublisher.Status;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
-import io.quorate.spi.internal.PlainText;
+import io.quorate.internal.PlainText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

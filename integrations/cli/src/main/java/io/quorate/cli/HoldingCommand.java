@@ -89,11 +89,11 @@ abstract class HoldingCommand implements Callable<Integer> {
     @Override
     public final Integer call() throws InterruptedException {
         refuseAmbiguousOptions();
-        // Each renewal proves the lock for nearly half of the session time-out, and comes after a sixth of it.
+        // Each renewal proves the lock for nearly half of the session timeout, and comes after a sixth of it.
         Duration longest = parent.sessionTimeout().dividedBy(4);
         if (grace.compareTo(longest) > 0) {
             throw new IllegalArgumentException(
-                    "with a session time-out of " + parent.sessionTimeout().toSeconds()
+                    "with a session timeout of " + parent.sessionTimeout().toSeconds()
                             + " s, the grace can be at most " + longest.toMillis() + " ms; raise --session-timeout");
         }
         try (Signals signals = new Signals()) {

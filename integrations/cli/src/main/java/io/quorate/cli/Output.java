@@ -1,6 +1,6 @@
 package io.quorate.cli;
 
-import io.quorate.spi.internal.Printable;
+import io.quorate.internal.Printable;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;

@@ -8,7 +8,7 @@ import io.quorate.QuorateOptions;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.ZooKeeperPort;
 import io.quorate.inspector.Inspector;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

@@ -17,7 +17,7 @@ import io.quorate.job.JobSnapshot;
 import io.quorate.job.Schedule;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.lease.Contender;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.shard.ShardMap;
 import io.quorate.shard.ShardOptions;
 import java.io.PrintWriter;

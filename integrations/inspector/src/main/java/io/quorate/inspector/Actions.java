@@ -9,7 +9,7 @@ import io.quorate.breaker.CircuitBreaker.ManualOverride;
 import io.quorate.breaker.CircuitBreakerOptions;
 import io.quorate.job.ScheduledJob;
 import io.quorate.lease.Contender;
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -45,7 +45,7 @@ final class Actions {
     /**
      * Does what the page asks for, and returns what was done, in words.
      *
-     * @throws OutcomeUnknownException if the backend did not confirm it within the operation time-out of the client
+     * @throws OutcomeUnknownException if the backend did not confirm it within the operation timeout of the client
      */
     String act(Map<String, String> order) throws InterruptedException {
         String name = required(order, "name");

@@ -260,7 +260,7 @@ export const SECTIONS = {
   },
   SESSIONS: {
     title: 'Sessions', about: 'Which clients are connected, and what they own',
-    heads: ['Client', 'Session', 'Time-out', 'Owns'], Row: SessionRow, Details: SessionDetails,
+    heads: ['Client', 'Session', 'Timeout', 'Owns'], Row: SessionRow, Details: SessionDetails,
     icon: 'M6.2 9.8l3.6-3.6M7.3 4.7l1.5-1.5a2.8 2.8 0 0 1 4 4l-1.5 1.5M8.7 11.3l-1.5 1.5a2.8 2.8 0 0 1-4-4l1.5-1.5',
   },
 };

@@ -9,7 +9,7 @@ import io.quorate.QuorateOptions;
 import io.quorate.config.ConfigOptions;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.embedded.EmbeddedEnsemble;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.spi.BackendView;
 import java.io.File;
 import java.io.IOException;

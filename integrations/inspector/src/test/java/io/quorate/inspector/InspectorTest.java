@@ -13,7 +13,7 @@ import io.quorate.config.ConfigUpdate;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.shard.ShardOptions;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Session;

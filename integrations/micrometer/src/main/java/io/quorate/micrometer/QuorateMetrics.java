@@ -1,4 +1,13 @@
 package io.quorate.micrometer;
+import io.quorate.spi.SessionEvent.OperationEnded;
+import io.quorate.spi.SessionEvent.Result;
+import io.quorate.spi.SessionEvent.Operation;
+import io.quorate.spi.SessionEvent;
+import io.quorate.breaker.BreakerEvent;
+import io.quorate.config.ConfigEvent;
+import io.quorate.job.JobEvent;
+import io.quorate.leader.LeadershipEvent;
+import io.quorate.lease.LockEvent;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
@@ -123,18 +132,18 @@ public final class QuorateMetrics implements QuorateListener, MeterBinder {
     private void count(Event event) {
         if (event instanceof OperationEnded ended) {
             record(operations.computeIfAbsent(ended.operation(), this::operationMeters), ended.result(), ended.took());
-        } else if (event instanceof SessionChanged changed) {
+        } else if (event instanceof SessionEvent.Changed changed) {
             sessionChanged(changed);
-        } else if (event instanceof JobStarted started) {
+        } else if (event instanceof JobEvent.Started started) {
             jobs.of(started.family()).late().record(started.late().isNegative() ? Duration.ZERO : started.late());
-        } else if (event instanceof JobEnded ended) {
+        } else if (event instanceof JobEvent.Ended ended) {
             record(
                     jobs.of(ended.family()).runs(),
                     ended.run().outcome(),
                     ended.run().took());
-        } else if (event instanceof ConfigAdopted adopted) {
+        } else if (event instanceof ConfigEvent.Adopted adopted) {
             configs.of(adopted.family()).revision().set(adopted.revision());
-        } else if (event instanceof ConfigRejected rejected) {
+        } else if (event instanceof ConfigEvent.Rejected rejected) {
             configs.of(rejected.family()).rejections().increment();
         } else if (event instanceof EventsDropped dropped) {
             droppedEvents().increment((double) dropped.count());
@@ -144,30 +153,30 @@ public final class QuorateMetrics implements QuorateListener, MeterBinder {
     }
 
     private void onOwnershipOrBreaker(Event event) {
-        if (event instanceof LockAcquired acquired) {
+        if (event instanceof LockEvent.Acquired acquired) {
             LockMeters lock = locks.of(acquired.family());
             lock.acquired().record(acquired.waited());
             lock.active().incrementAndGet();
-        } else if (event instanceof LockNotAcquired missed) {
+        } else if (event instanceof LockEvent.NotAcquired missed) {
             locks.of(missed.family()).notAcquired().record(missed.waited());
-        } else if (event instanceof LockReleased released) {
+        } else if (event instanceof LockEvent.Released released) {
             lockEnded(released.family(), LossCause.RELEASED, released.held());
-        } else if (event instanceof LockLost lost) {
+        } else if (event instanceof LockEvent.Lost lost) {
             lockEnded(lost.family(), lost.cause(), lost.held());
-        } else if (event instanceof LeadershipAcquired acquired) {
+        } else if (event instanceof LeadershipEvent.Acquired acquired) {
             leaderships.of(acquired.family()).active().incrementAndGet();
-        } else if (event instanceof LeadershipEnded ended) {
+        } else if (event instanceof LeadershipEvent.Ended ended) {
             LeaderMeters leadership = leaderships.of(ended.family());
             add(leadership.active(), -1);
             Counter terms = leadership.terms().get(ended.cause());
             if (terms != null) {
                 terms.increment();
             }
-        } else if (event instanceof BreakerChanged changed) {
+        } else if (event instanceof BreakerEvent.Changed changed) {
             BreakerMeters breaker = breakers.of(changed.family());
             breaker.changeBy(changed.from(), -1);
             breaker.changeBy(changed.to(), 1);
-        } else if (event instanceof BreakerCalls calls) {
+        } else if (event instanceof BreakerEvent.Calls calls) {
             BreakerMeters breaker = breakers.of(calls.family());
             breaker.succeeded().increment((double) calls.succeeded());
             breaker.failed().increment((double) calls.failed());
@@ -176,7 +185,7 @@ public final class QuorateMetrics implements QuorateListener, MeterBinder {
         }
     }
 
-    private void sessionChanged(SessionChanged changed) {
+    private void sessionChanged(SessionEvent.Changed changed) {
         if (changed.state() == SessionState.CONNECTED) {
             connected.add(changed.session());
         } else {

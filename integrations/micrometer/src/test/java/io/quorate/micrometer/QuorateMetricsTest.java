@@ -1,4 +1,10 @@
 package io.quorate.micrometer;
+import io.quorate.spi.SessionEvent;
+import io.quorate.breaker.BreakerEvent;
+import io.quorate.config.ConfigEvent;
+import io.quorate.job.JobEvent;
+import io.quorate.leader.LeadershipEvent;
+import io.quorate.lease.LockEvent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,24 +14,11 @@ import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.Bytes;
-import io.quorate.QuorateListener.BreakerCalls;
-import io.quorate.QuorateListener.BreakerChanged;
-import io.quorate.QuorateListener.ConfigAdopted;
-import io.quorate.QuorateListener.ConfigRejected;
 import io.quorate.QuorateListener.Event;
 import io.quorate.QuorateListener.EventsDropped;
-import io.quorate.QuorateListener.JobEnded;
-import io.quorate.QuorateListener.JobStarted;
-import io.quorate.QuorateListener.LeadershipAcquired;
-import io.quorate.QuorateListener.LeadershipEnded;
-import io.quorate.QuorateListener.LockAcquired;
-import io.quorate.QuorateListener.LockLost;
-import io.quorate.QuorateListener.LockNotAcquired;
-import io.quorate.QuorateListener.LockReleased;
-import io.quorate.QuorateListener.Operation;
-import io.quorate.QuorateListener.OperationEnded;
-import io.quorate.QuorateListener.Result;
-import io.quorate.QuorateListener.SessionChanged;
+import io.quorate.spi.SessionEvent.Operation;
+import io.quorate.spi.SessionEvent.OperationEnded;
+import io.quorate.spi.SessionEvent.Result;
 import io.quorate.SessionId;
 import io.quorate.breaker.CircuitBreaker.State;
 import io.quorate.config.ConfigSnapshot;
@@ -63,12 +56,12 @@ final class QuorateMetricsTest {
     @Test
     void guideListsEveryMeterAndNoOther(@TempDir Path directory) throws IOException {
         List<Event> events = List.of(
-                new SessionChanged(new SessionId(1), SessionState.CONNECTED),
-                new LockAcquired("orders", 1, SECOND, 0),
-                new LeadershipAcquired("billing", 1, SECOND),
-                new JobStarted("report", Instant.EPOCH, 1, SECOND),
-                new ConfigAdopted("shop", 1, ConfigSnapshot.Origin.BACKEND),
-                new BreakerCalls("payments", 1, 0, 0, 0),
+                new SessionEvent.Changed(new SessionId(1), SessionState.CONNECTED),
+                new LockEvent.Acquired("orders", 1, SECOND, 0),
+                new LeadershipEvent.Acquired("billing", 1, SECOND),
+                new JobEvent.Started("report", Instant.EPOCH, 1, SECOND),
+                new ConfigEvent.Adopted("shop", 1, ConfigSnapshot.Origin.BACKEND),
+                new BreakerEvent.Calls("payments", 1, 0, 0, 0),
                 new OperationEnded(Operation.GET, SECOND, Result.DONE, Optional.empty()),
                 new EventsDropped(1));
         events.forEach(metrics::onEvent);
@@ -106,7 +99,7 @@ final class QuorateMetricsTest {
     /** An alert can then tell no losses from no data. */
     @Test
     void metersOfAFamilyBeginWithZero() {
-        metrics.onEvent(new LockAcquired("orders", 1, SECOND, 0));
+        metrics.onEvent(new LockEvent.Acquired("orders", 1, SECOND, 0));
 
         assertThat(registry.get("quorate.lock.held").timers())
                 .hasSize(LossCause.values().length)
@@ -116,13 +109,13 @@ final class QuorateMetricsTest {
 
     @Test
     void lockIsActiveUntilItEnds() {
-        metrics.onEvent(new LockAcquired("orders", 1, SECOND, 0));
-        metrics.onEvent(new LockAcquired("orders", 2, SECOND, 0));
+        metrics.onEvent(new LockEvent.Acquired("orders", 1, SECOND, 0));
+        metrics.onEvent(new LockEvent.Acquired("orders", 2, SECOND, 0));
         assertThat(gauge("quorate.lock.active")).isEqualTo(2);
 
-        metrics.onEvent(new LockReleased("orders", 1, SECOND));
-        metrics.onEvent(new LockLost("orders", 2, SECOND.multipliedBy(2), LossCause.SESSION_EXPIRED));
-        metrics.onEvent(new LockNotAcquired("orders", SECOND));
+        metrics.onEvent(new LockEvent.Released("orders", 1, SECOND));
+        metrics.onEvent(new LockEvent.Lost("orders", 2, SECOND.multipliedBy(2), LossCause.SESSION_EXPIRED));
+        metrics.onEvent(new LockEvent.NotAcquired("orders", SECOND));
 
         assertThat(gauge("quorate.lock.active")).isZero();
         assertThat(timer("quorate.lock.held", "end", "released").totalTime(TimeUnit.SECONDS))
@@ -137,8 +130,8 @@ final class QuorateMetricsTest {
     @Test
     void endWithoutABeginningDoesNotHideTheNextTerm() {
         metrics.onEvent(new EventsDropped(3));
-        metrics.onEvent(new LeadershipEnded("billing", 1, SECOND, LossCause.RELEASED));
-        metrics.onEvent(new LeadershipAcquired("billing", 2, SECOND));
+        metrics.onEvent(new LeadershipEvent.Ended("billing", 1, SECOND, LossCause.RELEASED));
+        metrics.onEvent(new LeadershipEvent.Acquired("billing", 2, SECOND));
 
         assertThat(gauge("quorate.leader")).isEqualTo(1);
         assertThat(registry.get("quorate.leader.terms")
@@ -151,16 +144,16 @@ final class QuorateMetricsTest {
 
     @Test
     void presentStateOfABreakerIsOne() {
-        metrics.onEvent(new BreakerCalls("payments", 3, 2, 1, 4));
+        metrics.onEvent(new BreakerEvent.Calls("payments", 3, 2, 1, 4));
         assertThat(states()).isEqualTo(Map.of("closed", 1, "open", 0, "half_open", 0));
 
-        metrics.onEvent(new BreakerChanged("payments", State.CLOSED, State.OPEN, 1, "failures"));
+        metrics.onEvent(new BreakerEvent.Changed("payments", State.CLOSED, State.OPEN, 1, "failures"));
         assertThat(states()).isEqualTo(Map.of("closed", 0, "open", 1, "half_open", 0));
 
-        metrics.onEvent(new BreakerChanged("payments", State.OPEN, State.HALF_OPEN, 2, "time"));
+        metrics.onEvent(new BreakerEvent.Changed("payments", State.OPEN, State.HALF_OPEN, 2, "time"));
         assertThat(states()).isEqualTo(Map.of("closed", 0, "open", 0, "half_open", 1));
 
-        metrics.onEvent(new BreakerChanged("payments", State.HALF_OPEN, State.CLOSED, 3, "probes"));
+        metrics.onEvent(new BreakerEvent.Changed("payments", State.HALF_OPEN, State.CLOSED, 3, "probes"));
         assertThat(states()).isEqualTo(Map.of("closed", 1, "open", 0, "half_open", 0));
         assertThat(registry.get("quorate.breaker.calls")
                         .tag("outcome", "rejected")
@@ -177,10 +170,10 @@ final class QuorateMetricsTest {
 
     @Test
     void configurationAndJobAreCounted() {
-        metrics.onEvent(new ConfigAdopted("shop", 7, ConfigSnapshot.Origin.BACKEND));
-        metrics.onEvent(new ConfigRejected("shop", 9, 7, "pool/size: missing"));
-        metrics.onEvent(new JobStarted("report", Instant.EPOCH, 1, SECOND.negated()));
-        metrics.onEvent(new JobEnded(
+        metrics.onEvent(new ConfigEvent.Adopted("shop", 7, ConfigSnapshot.Origin.BACKEND));
+        metrics.onEvent(new ConfigEvent.Rejected("shop", 9, 7, "pool/size: missing"));
+        metrics.onEvent(new JobEvent.Started("report", Instant.EPOCH, 1, SECOND.negated()));
+        metrics.onEvent(new JobEvent.Ended(
                 "report",
                 new JobSnapshot.Run(
                         Instant.EPOCH,
@@ -200,12 +193,12 @@ final class QuorateMetricsTest {
 
     @Test
     void onlySessionsThatTheBackendEndedAreCounted() {
-        metrics.onEvent(new SessionChanged(new SessionId(1), SessionState.CONNECTED));
-        metrics.onEvent(new SessionChanged(new SessionId(2), SessionState.CONNECTED));
-        metrics.onEvent(new SessionChanged(new SessionId(1), SessionState.EXPIRED));
+        metrics.onEvent(new SessionEvent.Changed(new SessionId(1), SessionState.CONNECTED));
+        metrics.onEvent(new SessionEvent.Changed(new SessionId(2), SessionState.CONNECTED));
+        metrics.onEvent(new SessionEvent.Changed(new SessionId(1), SessionState.EXPIRED));
         assertThat(gauge("quorate.session.connected")).isEqualTo(1);
 
-        metrics.onEvent(new SessionChanged(new SessionId(2), SessionState.CLOSED));
+        metrics.onEvent(new SessionEvent.Changed(new SessionId(2), SessionState.CLOSED));
 
         assertThat(gauge("quorate.session.connected")).isZero();
         assertThat(registry.get("quorate.session.ended").counter().count()).isEqualTo(1);
@@ -215,7 +208,7 @@ final class QuorateMetricsTest {
     @Test
     void numberOfFamiliesIsBounded() {
         for (int i = 0; i < QuorateMetrics.MAX_FAMILIES + 10; i++) {
-            metrics.onEvent(new LockAcquired("customer-" + i, 1, SECOND, 0));
+            metrics.onEvent(new LockEvent.Acquired("customer-" + i, 1, SECOND, 0));
         }
 
         assertThat(registry.get("quorate.lock.active").gauges()).hasSize(QuorateMetrics.MAX_FAMILIES + 1);
@@ -230,7 +223,7 @@ final class QuorateMetricsTest {
     @Test
     void eventsBeforeTheFirstRegistryAreCounted() {
         QuorateMetrics early = new QuorateMetrics();
-        early.onEvent(new LeadershipAcquired("billing", 1, SECOND));
+        early.onEvent(new LeadershipEvent.Acquired("billing", 1, SECOND));
         MeterRegistry late = new SimpleMeterRegistry();
 
         early.bindTo(late);

@@ -8,7 +8,7 @@ import io.quorate.QuorateException;
 import io.quorate.lease.Contender;
 import io.quorate.lease.Lease;
 import io.quorate.lock.DistributedLock;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.spi.Ticker;
 import java.util.Map;
 import java.util.Optional;
@@ -46,7 +46,7 @@ public final class QuorateLockProvider implements ExtensibleLockProvider {
      * Acquires the lock if it is free and {@code lockAtLeastFor} of the last task is over. Does not wait for other holders.
      *
      * @return the lock, or empty if the task must not run
-     * @throws QuorateException if the backend did not answer within the operation time-out of the client
+     * @throws QuorateException if the backend did not answer within the operation timeout of the client
      * @throws InvalidKeyException if the name of the lock breaks the grammar of keys, for example because it ends with a slash
      * @throws LockException if the thread is interrupted; the task must not run
      */

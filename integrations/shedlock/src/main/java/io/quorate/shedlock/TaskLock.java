@@ -2,7 +2,7 @@ package io.quorate.shedlock;
 
 import io.quorate.Quorate;
 import io.quorate.Subscription;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.spi.Ticker;
 import java.time.Duration;
 import java.util.Optional;
@@ -43,7 +43,7 @@ final class TaskLock extends AbstractSimpleLock {
         this.startNanos = ticker.nanos();
         // If the session ends before, the lease ends with it.
         this.limit = quorate.session()
-                .thenApply(session -> session.scheduler().schedule(this::endLease, configuration.getLockAtMostFor()));
+                .thenApply(session -> session.eventLoop().schedule(this::endLease, configuration.getLockAtMostFor()));
     }
 
     private void endLease() {

@@ -1,6 +1,6 @@
 package io.quorate.spring;
 
-import io.quorate.Backends;
+import io.quorate.spi.Backends;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.QuorateListener;

@@ -1,6 +1,6 @@
 package io.quorate.spring;
 
-import static io.quorate.spi.internal.Printable.printable;
+import static io.quorate.internal.Printable.printable;
 
 import io.quorate.Quorate;
 import io.quorate.job.JobRun;

@@ -13,7 +13,7 @@ import io.quorate.Quorate;
 import io.quorate.QuorateListener;
 import io.quorate.QuorateOptions;
 import io.quorate.embedded.EnsembleMember;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.micrometer.MemberMetrics;
 import io.quorate.micrometer.QuorateMetrics;
 import io.quorate.spi.Backend;

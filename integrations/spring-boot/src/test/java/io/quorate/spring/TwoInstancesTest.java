@@ -12,7 +12,7 @@ import io.quorate.job.JobSnapshot;
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
 import io.quorate.leader.LeaderLatch;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.spi.Backend;
 import java.time.Duration;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.quorate.Bytes;
 import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigEntries;
 import io.quorate.config.InvalidConfigException;
-import io.quorate.spi.internal.PlainText;
+import io.quorate.internal.PlainText;
 import io.quorate.value.AtomicValue;
 import io.quorate.value.ValueCodec;
 import java.io.CharConversionException;
@@ -74,7 +74,7 @@ public final class Jackson3Codec<T> implements ConfigCodec<T>, ValueCodec<T> {
 
     private T read(ObjectReader with, Bytes document) {
         try {
-            T value = with.readValue(PlainText.document(document));
+            T value = with.readValue(PlainText.document(document.toByteArray()));
             if (value == null) {
                 throw new InvalidConfigException("the document is null");
             }

@@ -16,7 +16,7 @@ import io.quorate.Bytes;
 import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigEntries;
 import io.quorate.config.InvalidConfigException;
-import io.quorate.spi.internal.PlainText;
+import io.quorate.internal.PlainText;
 import io.quorate.value.AtomicValue;
 import io.quorate.value.ValueCodec;
 import java.io.CharConversionException;
@@ -82,7 +82,7 @@ public final class JacksonCodec<T> implements ConfigCodec<T>, ValueCodec<T> {
 
     private T read(ObjectReader with, Bytes document) {
         try {
-            T value = with.readValue(PlainText.document(document), type);
+            T value = with.readValue(PlainText.document(document.toByteArray()), type);
             if (value == null) {
                 throw new InvalidConfigException("the document is null");
             }

@@ -1,6 +1,6 @@
 package io.quorate.samples;
 
-import io.quorate.Backends;
+import io.quorate.spi.Backends;
 import io.quorate.spi.Backend;
 
 /** The one argument of a sample: the URI of the backend that it runs on. Without it a sample runs on a quorum in its own process. */

@@ -15,7 +15,7 @@ import io.quorate.embedded.EnsembleMember;
 import io.quorate.embedded.MemberOptions;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.leader.Leadership;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.spi.Backend;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -7,7 +7,7 @@ import io.quorate.Quorate;
 import io.quorate.QuorateOptions;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.MemberStatus;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.ExecutorService;

@@ -8,7 +8,7 @@ import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
 import io.quorate.QuorateOptions;
 import io.quorate.lease.FencingGate;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 

@@ -1,7 +1,7 @@
 package io.quorate.samples;
 
 import io.quorate.Quorate;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 
 public final class FirstLock {
 

@@ -1,7 +1,7 @@
 package io.quorate.samples;
 
 import io.quorate.BackendUnavailableException;
-import io.quorate.Backends;
+import io.quorate.spi.Backends;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.QuorateOptions;

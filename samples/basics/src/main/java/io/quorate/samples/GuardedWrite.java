@@ -4,7 +4,7 @@ import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import java.time.Duration;
 
 /** Writes under a lock, so that the backend refuses the write of a stale holder. */

@@ -3,7 +3,7 @@ package io.quorate.samples;
 import io.quorate.Quorate;
 import io.quorate.QuorateOptions;
 import io.quorate.lock.DistributedSemaphore;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.lock.SemaphoreOptions;
 import io.quorate.spi.Backend;
 import java.util.ArrayList;

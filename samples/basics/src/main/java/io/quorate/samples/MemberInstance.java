@@ -4,7 +4,7 @@ import io.quorate.Quorate;
 import io.quorate.QuorateOptions;
 import io.quorate.embedded.EnsembleMember;
 import io.quorate.embedded.MemberOptions;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,4 +1,6 @@
 package io.quorate.samples;
+import io.quorate.leader.LeadershipEvent;
+import io.quorate.lease.LockEvent;
 
 import io.quorate.Quorate;
 import io.quorate.QuorateListener;
@@ -16,11 +18,11 @@ public final class MeteredClient {
 
         @Override
         public void onEvent(Event event) {
-            if (event instanceof LockAcquired acquired) {
+            if (event instanceof LockEvent.Acquired acquired) {
                 count("locks.acquired", acquired.family());
-            } else if (event instanceof LockLost lost) {
+            } else if (event instanceof LockEvent.Lost lost) {
                 count("locks.lost", lost.family());
-            } else if (event instanceof LeadershipAcquired acquired) {
+            } else if (event instanceof LeadershipEvent.Acquired acquired) {
                 count("terms.begun", acquired.family());
             }
         }

@@ -2,7 +2,7 @@ package io.quorate.samples;
 
 import io.quorate.Quorate;
 import io.quorate.QuorateOptions;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.spi.Backend;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

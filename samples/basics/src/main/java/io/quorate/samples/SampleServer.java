@@ -1,6 +1,6 @@
 package io.quorate.samples;
 
-import io.quorate.Backends;
+import io.quorate.spi.Backends;
 import io.quorate.Quorate;
 import java.io.File;
 import java.io.IOException;

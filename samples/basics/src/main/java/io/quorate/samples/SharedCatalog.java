@@ -7,7 +7,7 @@ import io.quorate.Quorate;
 import io.quorate.QuorateOptions;
 import io.quorate.lease.Contender;
 import io.quorate.lock.DistributedReadWriteLock.WriteLease;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.spi.Backend;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.quorate.samples;
 
-import io.quorate.Backends;
+import io.quorate.spi.Backends;
 import io.quorate.spi.Backend;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;

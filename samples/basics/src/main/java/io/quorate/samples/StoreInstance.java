@@ -42,12 +42,12 @@ public final class StoreInstance {
     /**
      * Runs an instance until its input ends.
      *
-     * @param args its name, the URI of the backend, the time-out of its session, and the directory of the store
+     * @param args its name, the URI of the backend, the timeout of its session, and the directory of the store
      */
     public static void main(String[] args) throws Exception {
         if (args.length != 4) {
             throw new IllegalArgumentException(
-                    "an instance takes its name, the URI of a backend, a time-out and a directory; to see the story run "
+                    "an instance takes its name, the URI of a backend, a timeout and a directory; to see the story run "
                             + ShardedStore.class.getName());
         }
         QuorateOptions options = QuorateOptions.builder()

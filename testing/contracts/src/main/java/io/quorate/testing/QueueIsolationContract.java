@@ -9,7 +9,7 @@ import io.quorate.Quorate;
 import io.quorate.config.ConfigEntries;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.leader.LeaderLatch;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.lock.SemaphoreOptions;
 import io.quorate.spi.Session;
 import io.quorate.spi.Ticket;

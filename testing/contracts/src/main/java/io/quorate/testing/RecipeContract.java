@@ -119,7 +119,7 @@ public abstract class RecipeContract implements BackendFixture.Factory {
                 .sessionTimeout(fixture.sessionTimeout())
                 .namespace(fixture.namespace())
                 .build();
-        Optional<Executor> callbacks = fixture.virtualTime().map(world -> world.newLane("callbacks of " + owner));
+        Optional<Executor> callbacks = fixture.virtualTime().map(world -> world.newEventLoop("callbacks of " + owner));
         return callbacks
                 .map(value -> options.toBuilder().callbackExecutor(value).build())
                 .orElse(options);

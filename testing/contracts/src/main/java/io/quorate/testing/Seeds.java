@@ -21,6 +21,14 @@ public final class Seeds {
         return Long.parseLong(System.getenv().getOrDefault("QUORATE_SEED", "1"));
     }
 
+    /**
+     * Returns the seeds under which each test of a contract runs on the model: as many as the environment variable
+     * {@code QUORATE_SEEDS} says, or one. The gate runs eight.
+     */
+    public static LongStream ofContracts() {
+        return LongStream.rangeClosed(1, Long.parseLong(System.getenv().getOrDefault("QUORATE_SEEDS", "1")));
+    }
+
     /** Returns so many seeds, from the first on. */
     public static LongStream stream(int count) {
         return LongStream.range(first(), first() + count);

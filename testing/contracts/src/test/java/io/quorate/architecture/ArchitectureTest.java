@@ -17,7 +17,7 @@ final class ArchitectureTest extends ArchitectureContract {
             "io.quorate.config.ConfigOptions",
             // The default of the clock that due times are compared with.
             "io.quorate.job.JobOptions");
-    private static final Set<String> THREAD_OWNERS = Set.of("io.quorate.CallbackThreads");
+    private static final Set<String> THREAD_OWNERS = Set.of("io.quorate.client.CallbackThreads");
     private static final Set<String> RANDOM_SOURCES = Set.of();
 
     @Override

@@ -1,4 +1,5 @@
 package io.quorate.breaker;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Circuit breakers in virtual time: restarts, releases side by side, outages, and user code that fails or hangs. */
 @ParameterizedClass
-@ValueSource(longs = {1, 2, 3, 4})
+@MethodSource("io.quorate.testing.Seeds#ofContracts")
 final class BreakerDeploymentTest extends RecipeContract {
 
     private static final CircuitBreakerOptions DEFAULTS =

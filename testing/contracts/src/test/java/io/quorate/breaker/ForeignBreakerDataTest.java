@@ -27,7 +27,7 @@ final class ForeignBreakerDataTest {
             model.backend(),
             QuorateOptions.builder()
                     .sessionTimeout(model.sessionTimeout())
-                    .callbackExecutor(model.time().newLane("callbacks"))
+                    .callbackExecutor(model.time().newEventLoop("callbacks"))
                     .build()));
     private final Session session = model.await(client.session());
     private final CircuitBreaker breaker = client.circuitBreaker("payments");

@@ -16,7 +16,7 @@ import io.quorate.QuorateException.Outcome;
 import io.quorate.QuorateListener;
 import io.quorate.QuorateOptions;
 import io.quorate.SessionClosedException;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;

@@ -42,7 +42,7 @@ final class ThrowingPredicateTest {
                     model.backend(),
                     QuorateOptions.builder()
                             .sessionTimeout(model.sessionTimeout())
-                            .callbackExecutor(model.time().newLane("callbacks"))
+                            .callbackExecutor(model.time().newEventLoop("callbacks"))
                             .build()));
             CircuitBreaker breaker = client.circuitBreaker("payments", config(code, fault));
             breaker.onChange(change -> at(UserCode.LISTENER, code, fault));

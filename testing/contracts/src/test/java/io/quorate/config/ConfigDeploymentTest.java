@@ -1,4 +1,5 @@
 package io.quorate.config;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -20,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Live configurations in virtual time: restarts, releases side by side, outages, and user code that fails or hangs. */
 @ParameterizedClass
-@ValueSource(longs = {1, 2, 3, 4})
+@MethodSource("io.quorate.testing.Seeds#ofContracts")
 final class ConfigDeploymentTest extends RecipeContract {
 
     private static final String NAME = "shop";

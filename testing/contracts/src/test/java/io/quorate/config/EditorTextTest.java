@@ -6,7 +6,6 @@ import io.quorate.Bytes;
 import io.quorate.Quorate;
 import io.quorate.QuorateOptions;
 import io.quorate.breaker.CircuitBreakerOptions;
-import io.quorate.internal.config.LastGoodConfig;
 import io.quorate.spi.testing.ModelFixture;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -73,7 +72,7 @@ final class EditorTextTest {
     private final Quorate client = model.await(Quorate.openAsync(
             model.backend(),
             QuorateOptions.builder()
-                    .callbackExecutor(model.time().newLane("callbacks"))
+                    .callbackExecutor(model.time().newEventLoop("callbacks"))
                     .build()));
 
     @AfterEach

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
 import io.quorate.QuorateOptions;
-import io.quorate.internal.config.LastGoodConfig;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
@@ -135,7 +134,7 @@ final class LastGoodFileTest {
     private static QuorateOptions options(ModelFixture model) {
         return QuorateOptions.builder()
                 .sessionTimeout(model.sessionTimeout())
-                .callbackExecutor(model.time().newLane("callbacks"))
+                .callbackExecutor(model.time().newEventLoop("callbacks"))
                 .build();
     }
 

@@ -1,4 +1,5 @@
 package io.quorate.config;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import io.quorate.config.testing.ConfigContract;
 import io.quorate.spi.testing.BackendFixture;
@@ -9,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The contract of configurations on the model backend, each test in several worlds whose random delays differ. */
 @ParameterizedClass
-@ValueSource(longs = {1, 2, 3, 4})
+@MethodSource("io.quorate.testing.Seeds#ofContracts")
 final class ModelConfigContractTest extends ConfigContract {
 
     private final long seed;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.Quorate;
 import io.quorate.QuorateOptions;
 import io.quorate.Subscription;
-import io.quorate.spi.Scheduler;
+import io.quorate.spi.EventLoop;
 import io.quorate.spi.Ticker;
-import io.quorate.spi.testing.Lane;
+import io.quorate.spi.testing.VirtualEventLoop;
 import io.quorate.spi.testing.ModelFixture;
 import io.quorate.testing.ThrowingOnce;
 import java.io.IOException;
@@ -79,8 +79,8 @@ final class ThrowingUserCodeTest {
             this.code = code;
             this.overrides = overrides;
             this.fault = new ThrowingOnce(random.nextInt(12), random);
-            Scheduler callbacks =
-                    new ThrowingScheduler(model.time().newLane("callbacks"), () -> at(UserCode.SCHEDULER));
+            EventLoop callbacks =
+                    new ThrowingScheduler(model.time().newEventLoop("callbacks"), () -> at(UserCode.SCHEDULER));
             this.client = Quorate.openLazily(
                     model.backend(),
                     QuorateOptions.builder()
@@ -174,27 +174,27 @@ final class ThrowingUserCodeTest {
     }
 
     /** A user's scheduler that refuses a delayed task. */
-    private record ThrowingScheduler(Lane lane, Runnable fault) implements Scheduler {
+    private record ThrowingScheduler(VirtualEventLoop eventLoop, Runnable fault) implements EventLoop {
 
         @Override
         public void execute(Runnable task) {
-            lane.execute(task);
+            eventLoop.execute(task);
         }
 
         @Override
         public Subscription schedule(Runnable task, Duration delay) {
             fault.run();
-            return lane.schedule(task, delay);
+            return eventLoop.schedule(task, delay);
         }
 
         @Override
         public Ticker ticker() {
-            return lane.ticker();
+            return eventLoop.ticker();
         }
 
         @Override
-        public boolean isOnLane() {
-            return lane.isOnLane();
+        public boolean inEventLoop() {
+            return eventLoop.inEventLoop();
         }
     }
 }

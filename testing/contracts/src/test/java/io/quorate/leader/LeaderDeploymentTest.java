@@ -1,18 +1,15 @@
 package io.quorate.leader;
+import org.junit.jupiter.params.provider.MethodSource;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.client.TestContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Bytes;
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.internal.CallbackExecutor;
-import io.quorate.internal.Client;
-import io.quorate.internal.Events;
-import io.quorate.internal.OpenRecipes;
-import io.quorate.internal.SessionSource;
-import io.quorate.internal.leader.QueueLeaderElection;
 import io.quorate.lease.Contender;
-import io.quorate.spi.Scheduler;
+import io.quorate.spi.EventLoop;
 import io.quorate.spi.Session;
 import io.quorate.spi.testing.BackendFixture;
 import io.quorate.spi.testing.ModelFixture;
@@ -30,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Leader elections and latches in virtual time: restarts, releases side by side, outages, and user code that fails or hangs. */
 @ParameterizedClass
-@ValueSource(longs = {1, 2, 3, 4})
+@MethodSource("io.quorate.testing.Seeds#ofContracts")
 final class LeaderDeploymentTest extends RecipeContract {
 
     private static final String NAME = "billing";
@@ -188,17 +185,8 @@ final class LeaderDeploymentTest extends RecipeContract {
     @Test
     void termThatEndsBeforeItsBodyBeginsIsNotTheOnlyOne() {
         List<Runnable> workers = new ArrayList<>();
-        Scheduler lane = model.time().newLane("callbacks");
-        SessionSource sessions = new SessionSource(model.backend(), model.options("a"), Events.NONE, lane);
-        Client client = new Client(
-                sessions,
-                Bytes.utf8("a"),
-                Duration.ofSeconds(1),
-                new CallbackExecutor(lane, lane::schedule),
-                workers::add,
-                Events.NONE,
-                lane::schedule,
-                new OpenRecipes());
+        EventLoop eventLoop = model.time().newEventLoop("callbacks");
+        RecipeContext client = TestContext.on(model.backend(), model.options("a"), eventLoop, workers::add);
         AtomicInteger runs = new AtomicInteger();
         LeaderElection once = QueueLeaderElection.blocking(
                 client,
@@ -211,7 +199,7 @@ final class LeaderDeploymentTest extends RecipeContract {
         once.start();
         eventually(once::hasLeadership, "it leads");
 
-        model.expire(await(sessions.current()).session());
+        model.expire(await(client.session()));
         eventually(() -> !once.hasLeadership(), "the term is lost before a thread runs the body");
         for (int i = 0; i < 10; i++) {
             pass(1);
@@ -221,7 +209,7 @@ final class LeaderDeploymentTest extends RecipeContract {
         }
 
         Candidate.State state = once.state();
-        await(sessions.close());
+        await(TestContext.close(client));
         assertThat(runs).hasValue(1);
         assertThat(state).isInstanceOf(Candidate.State.Ended.class);
     }

@@ -1,4 +1,6 @@
 package io.quorate.lock;
+import org.junit.jupiter.params.provider.MethodSource;
+import io.quorate.lease.LockLease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Locks and semaphores in virtual time: restarts, releases side by side, outages, and user code that fails or hangs. */
 @ParameterizedClass
-@ValueSource(longs = {1, 2, 3, 4})
+@MethodSource("io.quorate.testing.Seeds#ofContracts")
 final class LockDeploymentTest extends RecipeContract {
 
     private static final String NAME = "orders";

@@ -1,4 +1,6 @@
 package io.quorate.lock;
+import io.quorate.lease.LockLease;
+import io.quorate.lease.Acquirable;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,5 @@
 package io.quorate.lock;
+import io.quorate.lease.LockLease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,5 @@
 package io.quorate.lock;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import io.quorate.lock.testing.SemaphoreContract;
 import io.quorate.spi.testing.BackendFixture;
@@ -9,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The contract on the model backend, each test in several worlds whose random delays differ. */
 @ParameterizedClass
-@ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+@MethodSource("io.quorate.testing.Seeds#ofContracts")
 final class ModelSemaphoreContractTest extends SemaphoreContract {
 
     private final long seed;

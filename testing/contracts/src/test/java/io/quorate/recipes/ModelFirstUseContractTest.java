@@ -1,4 +1,5 @@
 package io.quorate.recipes;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import io.quorate.recipes.testing.FirstUseContract;
 import io.quorate.spi.testing.BackendFixture;
@@ -9,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The contract of the first use of names, on the model backend, each test with several seeds. */
 @ParameterizedClass
-@ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+@MethodSource("io.quorate.testing.Seeds#ofContracts")
 final class ModelFirstUseContractTest extends FirstUseContract {
 
     private final long seed;

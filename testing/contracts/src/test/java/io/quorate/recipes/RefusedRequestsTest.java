@@ -19,7 +19,7 @@ import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lock.DistributedSemaphore;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.lock.SemaphoreOptions;
 import io.quorate.recipes.testing.ImposedLimit;
 import io.quorate.recipes.testing.ImposedLimit.Kind;

@@ -5,7 +5,7 @@ import io.quorate.spi.testing.BackendFixture;
 import io.quorate.spi.testing.ModelFixture;
 import java.time.Duration;
 
-/** The model keeps the contract when messages take their time but lanes do not. */
+/** The model keeps the contract when messages take their time but event loops do not. */
 class ModelBackendContractTest extends BackendContract {
 
     @Override

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Subscription;
-import io.quorate.spi.testing.Lane;
+import io.quorate.spi.testing.VirtualEventLoop;
 import io.quorate.spi.testing.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -95,12 +95,12 @@ class VirtualTimeTest {
     }
 
     @Test
-    void laneKeepsItsOrderWhateverTheJitter() {
+    void eventLoopKeepsItsOrderWhateverTheJitter() {
         for (int seed = 0; seed < 50; seed++) {
             VirtualTime jittery = new VirtualTime(seed, Duration.ofMillis(50));
-            Lane lane = jittery.newLane("lane");
+            VirtualEventLoop eventLoop = jittery.newEventLoop("event loop");
             List<Integer> seen = new ArrayList<>();
-            IntStream.range(0, 20).forEach(i -> lane.execute(() -> seen.add(i)));
+            IntStream.range(0, 20).forEach(i -> eventLoop.execute(() -> seen.add(i)));
             jittery.run();
             assertThat(seen)
                     .containsExactlyElementsOf(IntStream.range(0, 20).boxed().toList());
@@ -108,7 +108,7 @@ class VirtualTimeTest {
     }
 
     @Test
-    void twoLanesInterleaveDifferentlyUnderDifferentSeeds() {
+    void twoEventLoopsInterleaveDifferentlyUnderDifferentSeeds() {
         assertThat(IntStream.range(0, 20)
                         .mapToObj(VirtualTimeTest::interleaving)
                         .distinct())
@@ -118,8 +118,8 @@ class VirtualTimeTest {
 
     private static List<String> interleaving(long seed) {
         VirtualTime jittery = new VirtualTime(seed, Duration.ofMillis(50));
-        Lane a = jittery.newLane("a");
-        Lane b = jittery.newLane("b");
+        VirtualEventLoop a = jittery.newEventLoop("a");
+        VirtualEventLoop b = jittery.newEventLoop("b");
         for (int i = 0; i < 5; i++) {
             a.execute(() -> jittery.note("a"));
             b.execute(() -> jittery.note("b"));
@@ -129,21 +129,21 @@ class VirtualTimeTest {
     }
 
     @Test
-    void laneKnowsItsOwnTasks() {
-        Lane lane = time.newLane("lane");
-        Lane other = time.newLane("other");
-        lane.execute(() -> events.add(lane.isOnLane() + " " + other.isOnLane()));
+    void eventLoopKnowsItsOwnTasks() {
+        VirtualEventLoop eventLoop = time.newEventLoop("event loop");
+        VirtualEventLoop other = time.newEventLoop("other");
+        eventLoop.execute(() -> events.add(eventLoop.inEventLoop() + " " + other.inEventLoop()));
         time.run();
         assertThat(events).containsExactly("true false");
-        assertThat(lane.isOnLane()).isFalse();
+        assertThat(eventLoop.inEventLoop()).isFalse();
     }
 
     @Test
-    void pausedLaneRunsNothingAndFiresItsTimersLate() {
-        Lane lane = time.newLane("lane");
-        lane.schedule(() -> events.add("timer"), SECOND);
-        lane.execute(() -> events.add("task"));
-        lane.pause(SECOND.multipliedBy(3));
+    void pausedEventLoopRunsNothingAndFiresItsTimersLate() {
+        VirtualEventLoop eventLoop = time.newEventLoop("event loop");
+        eventLoop.schedule(() -> events.add("timer"), SECOND);
+        eventLoop.execute(() -> events.add("task"));
+        eventLoop.pause(SECOND.multipliedBy(3));
         time.advance(SECOND.multipliedBy(3).minusNanos(1));
         assertThat(events).isEmpty();
         time.advance(Duration.ofNanos(1));
@@ -151,13 +151,13 @@ class VirtualTimeTest {
     }
 
     @Test
-    void laneSurvivesATaskThatThrowsAndTheWorldRemembersIt() {
-        Lane lane = time.newLane("lane");
+    void eventLoopSurvivesATaskThatThrowsAndTheWorldRemembersIt() {
+        VirtualEventLoop eventLoop = time.newEventLoop("event loop");
         IllegalStateException thrown = new IllegalStateException("on purpose");
-        lane.execute(() -> {
+        eventLoop.execute(() -> {
             throw thrown;
         });
-        lane.execute(() -> events.add("next"));
+        eventLoop.execute(() -> events.add("next"));
         time.run();
         assertThat(events).containsExactly("next");
         assertThat(time.uncaught()).containsExactly(thrown);
@@ -165,9 +165,9 @@ class VirtualTimeTest {
 
     @Test
     void cancelledTimerDoesNotFireEvenWhenItIsAlreadyInLine() {
-        Lane lane = time.newLane("lane");
-        Subscription timer = lane.schedule(() -> events.add("never"), SECOND);
-        lane.pause(SECOND.multipliedBy(2));
+        VirtualEventLoop eventLoop = time.newEventLoop("event loop");
+        Subscription timer = eventLoop.schedule(() -> events.add("never"), SECOND);
+        eventLoop.pause(SECOND.multipliedBy(2));
         time.advance(SECOND);
         timer.close();
         time.run();
@@ -175,15 +175,15 @@ class VirtualTimeTest {
     }
 
     @Test
-    void laneThatWasShutDownFinishesWhatItHasAndRefusesTheRest() {
-        Lane lane = time.newLane("lane");
-        lane.execute(() -> events.add("handed over before"));
-        lane.schedule(() -> events.add("not due"), SECOND);
-        lane.shutdown();
-        assertThatThrownBy(() -> lane.execute(() -> {})).isInstanceOf(RejectedExecutionException.class);
-        assertThatThrownBy(() -> lane.schedule(() -> {}, SECOND)).isInstanceOf(RejectedExecutionException.class);
+    void eventLoopThatWasShutDownFinishesWhatItHasAndRefusesTheRest() {
+        VirtualEventLoop eventLoop = time.newEventLoop("event loop");
+        eventLoop.execute(() -> events.add("handed over before"));
+        eventLoop.schedule(() -> events.add("not due"), SECOND);
+        eventLoop.shutdown();
+        assertThatThrownBy(() -> eventLoop.execute(() -> {})).isInstanceOf(RejectedExecutionException.class);
+        assertThatThrownBy(() -> eventLoop.schedule(() -> {}, SECOND)).isInstanceOf(RejectedExecutionException.class);
         time.run();
         assertThat(events).containsExactly("handed over before");
-        assertThat(lane.isTerminated()).isTrue();
+        assertThat(eventLoop.isTerminated()).isTrue();
     }
 }

@@ -61,14 +61,14 @@ final class DelayedWatches implements AlteredBackend.Interceptor {
     private void deliverSoon() {
         for (Delayed delayed : List.copyOf(waiting)) {
             try {
-                delayed.session.scheduler().execute(() -> deliver(delayed.session));
+                delayed.session.eventLoop().execute(() -> deliver(delayed.session));
             } catch (RejectedExecutionException sessionHasEnded) {
                 delayed.drop();
             }
         }
     }
 
-    /** Delivers the batches of a session in the order of their revisions. Runs on its event lane. */
+    /** Delivers the batches of a session in the order of their revisions. Runs on its event loop. */
     private void deliver(Session session) {
         waiting.stream()
                 .filter(delayed -> delayed.session == session)

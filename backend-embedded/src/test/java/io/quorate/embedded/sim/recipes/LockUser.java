@@ -6,7 +6,7 @@ import io.quorate.Key;
 import io.quorate.QuorateException;
 import io.quorate.embedded.sim.SimulatedEngine;
 import io.quorate.lock.DistributedReadWriteLock.WriteLease;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;

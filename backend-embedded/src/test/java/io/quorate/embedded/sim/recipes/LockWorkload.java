@@ -4,7 +4,7 @@ import io.quorate.OwnershipLostException;
 import io.quorate.embedded.sim.SimulatedEngine;
 import io.quorate.lease.FencingGate;
 import io.quorate.lease.Lease.SuspensionPolicy;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.lock.LockOptions;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -31,7 +31,7 @@ enum RecipeBug {
     // ---- waiting
 
     /** A waiting client does not notice that the older tickets are gone. */
-    WAKE_UP_IS_LOST(Source.LINE, "public void othersChanged() { judge(); }", "public void othersChanged() {}"),
+    WAKE_UP_IS_LOST(Source.LINE, "public void othersChanged() { evaluate(); }", "public void othersChanged() {}"),
     /** The list of older tickets lacks one. */
     CHILDREN_ARE_STALE(
             Source.TRACKER,
@@ -266,7 +266,7 @@ enum RecipeBug {
             "StoredTask.read(put.entry()).filter(task -> batch.initial() || task.consumer().stream().allMatch(name ->"
                     + " tickets.list().contains(name)"
                     + " || batch.changes().stream().anyMatch(other -> other.key().name().equals(name))))"),
-    /** A task that arrives after its caller has stopped waiting stays with the client. */
+    /** A task that arrives after its caller has stopped waiting stays with the context. */
     UNWANTED_TASK_IS_KEPT(
             Source.TASK_TAKER, "if (result.isDone()) { task.withdraw(); return; }", "if (result.isDone()) { return; }"),
     /** A task that may be in the queue is added again. */
@@ -283,7 +283,7 @@ enum RecipeBug {
             "* (options.capacity() + 1)) >>> Integer.SIZE"),
     /** If the backend does not accept a returned task at once, the task stays with its old consumer. */
     GIVING_A_TASK_BACK_IS_NOT_REPEATED(
-            Source.HELD_TASK, "client.after(PAUSE, () -> giveBack(next));", "given.complete(null);"),
+            Source.HELD_TASK, "context.schedule(PAUSE, () -> giveBack(next));", "given.complete(null);"),
 
     // ---- barriers
 
@@ -375,52 +375,52 @@ enum RecipeBug {
 
     /** The sources, each as its module and its path below the package {@code io.quorate}. */
     private static final class Source {
-        static final String OWNERSHIP = "recipes/internal/Ownership.java";
-        static final String LINE = "recipes/internal/WaitingLine.java";
-        static final String TRACKER = "recipes/internal/QueueTracker.java";
-        static final String ACQUISITION = "recipes/internal/Acquisition.java";
-        static final String READ_WRITE = "recipes/internal/lock/ReadWriteRules.java";
-        static final String SEMAPHORE = "recipes/internal/lock/SemaphoreRule.java";
-        static final String LATCH = "recipes/internal/leader/QueueLeaderLatch.java";
-        static final String ELECTION = "recipes/internal/leader/QueueLeaderElection.java";
-        static final String JOB = "recipes/internal/job/QueueScheduledJob.java";
-        static final String JOB_ENTRY = "recipes/internal/job/JobEntry.java";
-        static final String JOB_TURN = "recipes/internal/job/JobTurn.java";
-        static final String SWEEP = "recipes/internal/job/Sweep.java";
-        static final String DUE_TIMES = "recipes/internal/job/DueTimes.java";
-        static final String CONFIG = "recipes/internal/config/LiveConfig.java";
-        static final String LOOK = "recipes/internal/Look.java";
-        static final String SETTING = "recipes/internal/SettingWatch.java";
-        static final String RULE = "recipes/internal/GrantRule.java";
-        static final String REVOCATION = "recipes/internal/Revocation.java";
-        static final String PUBLISHER = "recipes/internal/config/TreePublisher.java";
-        static final String PARTICIPATION = "recipes/internal/breaker/Participation.java";
-        static final String BREAKER_ENTRIES = "recipes/internal/breaker/BreakerEntries.java";
-        static final String PERMITS = "recipes/internal/breaker/Permits.java";
-        static final String CIRCUIT = "recipes/internal/breaker/Circuit.java";
+        static final String OWNERSHIP = "recipes/lease/Ownership.java";
+        static final String LINE = "recipes/lease/WaitingLine.java";
+        static final String TRACKER = "recipes/lease/QueueTracker.java";
+        static final String ACQUISITION = "recipes/lease/Acquisition.java";
+        static final String READ_WRITE = "recipes/lock/ReadWriteRules.java";
+        static final String SEMAPHORE = "recipes/lock/SemaphoreRule.java";
+        static final String LATCH = "recipes/leader/QueueLeaderLatch.java";
+        static final String ELECTION = "recipes/leader/QueueLeaderElection.java";
+        static final String JOB = "recipes/job/QueueScheduledJob.java";
+        static final String JOB_ENTRY = "recipes/job/JobEntry.java";
+        static final String JOB_TURN = "recipes/job/JobTurn.java";
+        static final String SWEEP = "recipes/job/Sweep.java";
+        static final String DUE_TIMES = "recipes/job/DueTimes.java";
+        static final String CONFIG = "recipes/config/LiveConfig.java";
+        static final String LOOK = "recipes/lease/TryAcquireCheck.java";
+        static final String SETTING = "recipes/lease/SettingWatch.java";
+        static final String RULE = "recipes/lease/GrantRule.java";
+        static final String REVOCATION = "recipes/lease/Revocation.java";
+        static final String PUBLISHER = "recipes/config/TreePublisher.java";
+        static final String PARTICIPATION = "recipes/breaker/Participation.java";
+        static final String BREAKER_ENTRIES = "recipes/breaker/BreakerEntries.java";
+        static final String PERMITS = "recipes/breaker/Permits.java";
+        static final String CIRCUIT = "recipes/breaker/Circuit.java";
         static final String GROUP = "backend-embedded/embedded/session/WatchGroup.java";
-        static final String REJOINING = "recipes/internal/RejoiningTicket.java";
-        static final String TICKETS = "recipes/internal/OrderedTickets.java";
-        static final String REGISTRATION = "recipes/internal/discovery/GroupRegistration.java";
-        static final String PEERS = "recipes/internal/discovery/Peers.java";
-        static final String SHARDS = "recipes/internal/shard/PlannedShardOwner.java";
-        static final String PLANNER = "recipes/internal/shard/Planner.java";
-        static final String SUCCESSION = "recipes/internal/shard/Succession.java";
-        static final String BALANCE = "recipes/internal/shard/Balance.java";
-        static final String TASK_STORE = "recipes/internal/queue/TaskStore.java";
-        static final String TASK_TAKER = "recipes/internal/queue/TaskTaker.java";
-        static final String TASK_BOARD = "recipes/internal/queue/TaskBoard.java";
-        static final String HELD_TASK = "recipes/internal/queue/HeldTask.java";
-        static final String LATCH_PARTS = "recipes/internal/barrier/EntryLatch.java";
-        static final String BARRIER_WAIT = "recipes/internal/barrier/QuietWait.java";
-        static final String BARRIER_PARTY = "recipes/internal/barrier/Party.java";
-        static final String BARRIER_ROUND = "recipes/internal/barrier/Round.java";
-        static final String BARRIER_STATE = "recipes/internal/barrier/BarrierState.java";
-        static final String VALUE = "recipes/internal/value/StoredValue.java";
-        static final String ADDITIONS = "recipes/internal/value/Additions.java";
-        static final String ID_BLOCKS = "recipes/internal/value/IdBlocks.java";
-        static final String IDS = "recipes/internal/value/ReservedIds.java";
-        static final String FEED = "recipes/internal/Feed.java";
+        static final String REJOINING = "recipes/recipe/PersistentTicket.java";
+        static final String TICKETS = "recipes/recipe/OrderedTickets.java";
+        static final String REGISTRATION = "recipes/discovery/GroupRegistration.java";
+        static final String PEERS = "recipes/discovery/Peers.java";
+        static final String SHARDS = "recipes/shard/PlannedShardOwner.java";
+        static final String PLANNER = "recipes/shard/Planner.java";
+        static final String SUCCESSION = "recipes/shard/Succession.java";
+        static final String BALANCE = "recipes/shard/Balance.java";
+        static final String TASK_STORE = "recipes/queue/TaskStore.java";
+        static final String TASK_TAKER = "recipes/queue/TaskTaker.java";
+        static final String TASK_BOARD = "recipes/queue/TaskBoard.java";
+        static final String HELD_TASK = "recipes/queue/HeldTask.java";
+        static final String LATCH_PARTS = "recipes/barrier/EntryLatch.java";
+        static final String BARRIER_WAIT = "recipes/barrier/QuietWait.java";
+        static final String BARRIER_PARTY = "recipes/barrier/Party.java";
+        static final String BARRIER_ROUND = "recipes/barrier/Round.java";
+        static final String BARRIER_STATE = "recipes/barrier/BarrierState.java";
+        static final String VALUE = "recipes/value/StoredValue.java";
+        static final String ADDITIONS = "recipes/value/Additions.java";
+        static final String ID_BLOCKS = "recipes/value/IdBlocks.java";
+        static final String IDS = "recipes/value/ReservedIds.java";
+        static final String FEED = "recipes/recipe/PersistentWatch.java";
         static final String SESSION_CORE = "backend-embedded/embedded/session/SessionCore.java";
         static final String DELIVERIES = "backend-embedded/embedded/session/WatchDeliveries.java";
     }

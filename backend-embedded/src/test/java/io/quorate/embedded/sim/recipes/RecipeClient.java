@@ -10,7 +10,7 @@ import io.quorate.embedded.sim.SimulatedEngine;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.Capabilities;
-import io.quorate.spi.Scheduler;
+import io.quorate.spi.EventLoop;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.WatchBatch;
@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client of the recipes in a simulated process. Its callbacks and its users' code run on one lane of that process.
+ * A client of the recipes in a simulated process. Its callbacks and its users' code run on one event loop of that process.
  */
 final class RecipeClient implements ClientProcess.Resident {
 
@@ -47,7 +47,7 @@ final class RecipeClient implements ClientProcess.Resident {
     private final DelayedWatches watches = new DelayedWatches();
     private final List<Runnable> hanging = new ArrayList<>();
     private final ClientProcess process;
-    private final Scheduler lane;
+    private final EventLoop eventLoop;
     private final Quorate quorate;
     private @Nullable Session session;
     private UserCode userCode = UserCode.WORKS;
@@ -65,11 +65,11 @@ final class RecipeClient implements ClientProcess.Resident {
         this.release = release;
         this.isBackendUnreachable = isBackendUnreachable;
         this.process = engine.newProcess(number, this);
-        this.lane = process.newLane("callbacks of " + name());
+        this.eventLoop = process.newEventLoop("callbacks of " + name());
         QuorateOptions options = QuorateOptions.builder()
                 .ownerName(instanceName)
                 .sessionTimeout(Duration.ofMillis(engine.random().between(150, 900)))
-                .callbackExecutor(lane)
+                .callbackExecutor(eventLoop)
                 .build();
         this.quorate = Quorate.openLazily(
                 AlteredBackend.intercepting(new Remembering(process.newBackend()), watches), options);
@@ -234,7 +234,7 @@ final class RecipeClient implements ClientProcess.Resident {
         return userCode;
     }
 
-    /** Runs an action of a user at once, or on the client's lane when the user's code no longer hangs. */
+    /** Runs an action of a user at once, or on the client's event loop when the user's code no longer hangs. */
     void whenNotHanging(Runnable action) {
         if (userCode == UserCode.HANGS) {
             hanging.add(action);
@@ -243,9 +243,9 @@ final class RecipeClient implements ClientProcess.Resident {
         }
     }
 
-    /** Runs an action of a user on the client's lane, after a random time of at most {@code maxMillis} on its clock. */
+    /** Runs an action of a user on the client's event loop, after a random time of at most {@code maxMillis} on its clock. */
     void later(int maxMillis, Runnable action) {
-        var unused = lane.schedule(action, Duration.ofNanos(random().between(100_000, maxMillis * 1_000_000L)));
+        var unused = eventLoop.schedule(action, Duration.ofNanos(random().between(100_000, maxMillis * 1_000_000L)));
         process.planRun();
     }
 
@@ -259,9 +259,9 @@ final class RecipeClient implements ClientProcess.Resident {
         });
     }
 
-    /** Runs an action of a user on the client's lane as soon as possible. */
+    /** Runs an action of a user on the client's event loop as soon as possible. */
     void soon(Runnable action) {
-        lane.execute(action);
+        eventLoop.execute(action);
     }
 
     /** Adds an action of a user to the trace. */

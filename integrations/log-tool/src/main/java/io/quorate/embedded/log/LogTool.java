@@ -3,7 +3,7 @@ package io.quorate.embedded.log;
 import io.quorate.embedded.zab.LogRecord;
 import io.quorate.embedded.zab.RecordType;
 import io.quorate.embedded.zab.ZabConfig;
-import io.quorate.spi.internal.Printable;
+import io.quorate.internal.Printable;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintStream;

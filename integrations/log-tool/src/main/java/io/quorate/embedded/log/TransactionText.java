@@ -25,7 +25,7 @@ final class TransactionText {
         List<String> lines = new ArrayList<>();
         if (txn instanceof Txn.OpenSession open) {
             lines.add(Instant.ofEpochMilli(open.timeMillis()) + " " + open.ownerName()
-                    + " opened this session, time-out " + open.timeoutMillis() + " ms");
+                    + " opened this session, timeout " + open.timeoutMillis() + " ms");
         } else if (txn instanceof Txn.CloseSession close) {
             lines.add(Instant.ofEpochMilli(close.timeMillis()) + " session " + Long.toHexString(close.session())
                     + (close.expired() ? " expired" : " was closed"));

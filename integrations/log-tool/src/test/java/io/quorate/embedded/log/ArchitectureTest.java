@@ -12,7 +12,7 @@ final class ArchitectureTest extends ArchitectureContract {
                 "io.quorate.embedded.log",
                 "io.quorate.embedded.tree",
                 "io.quorate.embedded.zab",
-                "io.quorate.spi.internal",
+                "io.quorate.internal",
                 "org.jspecify.annotations");
     }
 

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.Quorate;
 import io.quorate.embedded.testing.Faults;
 import io.quorate.leader.LeaderLatch;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;

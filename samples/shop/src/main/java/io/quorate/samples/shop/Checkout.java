@@ -2,7 +2,7 @@ package io.quorate.samples.shop;
 
 import io.quorate.Quorate;
 import io.quorate.config.ConfigWatcher;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.spring.ClusterScheduled;
 import java.io.IOException;
 import java.util.Optional;

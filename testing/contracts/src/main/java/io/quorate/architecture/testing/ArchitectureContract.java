@@ -7,7 +7,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
-import io.quorate.spi.internal.Printable;
+import io.quorate.internal.Printable;
 import io.quorate.text.testing.HostileCalls;
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor;

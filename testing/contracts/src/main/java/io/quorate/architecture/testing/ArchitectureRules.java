@@ -111,14 +111,16 @@ public final class ArchitectureRules {
                         "io.quorate.config..",
                         "io.quorate.discovery..",
                         "io.quorate.group..",
-                        "io.quorate.internal..",
+                        "io.quorate.client..",
+                        "io.quorate.job..",
+                        "io.quorate.recipe..",
                         "io.quorate.leader..",
                         "io.quorate.lease..",
                         "io.quorate.lock..",
                         "io.quorate.queue..",
                         "io.quorate.shard..",
                         "io.quorate.value..")
-                .or(isOneOf(Set.of("io.quorate.Quorate", "io.quorate.QuorateListener", "io.quorate.QuorateOptions")));
+                .or(isOneOf(Set.of("io.quorate.Quorate", "io.quorate.QuorateOptions")));
     }
 
     /** Returns the rule that only the named classes read a clock or sleep. */
@@ -127,7 +129,7 @@ public final class ArchitectureRules {
                 .that(not(isOneOf(readers)))
                 .should()
                 .accessTargetWhere(targetIsOneOf(CLOCK_METHODS).or(asksForTheDate()))
-                .because("a test decides what time it is: take a Ticker and a Scheduler, as a Session hands them out");
+                .because("a test decides what time it is: take a Ticker and an EventLoop, as a Session hands them out");
     }
 
     /** Returns the rule that only the named classes start threads or create executors. */
@@ -136,7 +138,7 @@ public final class ArchitectureRules {
                 .that(not(isOneOf(owners)))
                 .should()
                 .accessTargetWhere(describe("a thread or a pool begins", ArchitectureRules::startsThreads))
-                .because("every thread has an owner that stops it: take an Executor or a Scheduler");
+                .because("every thread has an owner that stops it: take an Executor or an EventLoop");
     }
 
     /** Returns the rule that only the named classes draw randomness that no seed decides. */
@@ -189,7 +191,7 @@ public final class ArchitectureRules {
     /** Returns the rule that only one class creates loggers. */
     public static ArchRule logsEscapeForeignText() {
         return noClasses()
-                .that(not(isOneOf(Set.of("io.quorate.spi.internal.EscapingLogger"))))
+                .that(not(isOneOf(Set.of("io.quorate.internal.EscapingLogger"))))
                 .should()
                 .dependOnClassesThat()
                 .areAssignableTo(LoggerFactory.class)

@@ -1,4 +1,5 @@
 package io.quorate.breaker.testing;
+import io.quorate.breaker.BreakerEvent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,11 +11,10 @@ import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.Quorate;
 import io.quorate.QuorateException.Outcome;
-import io.quorate.QuorateListener.BreakerChanged;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.GuardedBackend;
 import io.quorate.breaker.GuardedBackendOptions;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.Listing;
@@ -66,7 +66,7 @@ public abstract class GuardedBackendContract extends RecipeContract {
             .build();
 
     private final List<Session> sessions = new ArrayList<>();
-    private final List<BreakerChanged> told = new CopyOnWriteArrayList<>();
+    private final List<BreakerEvent.Changed> told = new CopyOnWriteArrayList<>();
 
     /** The service without the guard. */
     @SuppressWarnings("NullAway.Init")
@@ -140,7 +140,7 @@ public abstract class GuardedBackendContract extends RecipeContract {
                 "the listener receives the reason");
         guarded.eventually(() -> told.size() >= 3, "a probe has failed");
         assertThat(told)
-                .extracting(BreakerChanged::to)
+                .extracting(BreakerEvent.Changed::to)
                 .startsWith(CircuitBreaker.State.OPEN, CircuitBreaker.State.HALF_OPEN, CircuitBreaker.State.OPEN);
         guarded.restore(session);
 

@@ -198,14 +198,14 @@ abstract class ConfigPublisherContract extends OneConfigWorld {
     }
 
     @Test
-    void publishThatIsRefusedOnTheLanePublishesNothing() {
+    void publishThatIsRefusedOnTheEventLoopPublishesNothing() {
         Quorate client = open("a");
         ConfigPublisher publisher = client.configPublisher(NAME);
         ConfigPublisher.Publication first = await(publisher.publishAsync(uniform(1, 1)));
         ConfigPublisher.Publication second = await(publisher.publishAsync(uniform(1, 2)));
         List<Throwable> refusals = new CopyOnWriteArrayList<>();
 
-        await(client.session()).scheduler().execute(() -> {
+        await(client.session()).eventLoop().execute(() -> {
             refusals.add(catchThrowable(() -> publisher.publish(uniform(1, 3))));
             refusals.add(catchThrowable(() -> publisher.rollbackTo(first.revision(), "ana")));
         });

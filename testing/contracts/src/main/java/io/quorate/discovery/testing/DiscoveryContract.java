@@ -216,7 +216,7 @@ public abstract class DiscoveryContract extends DeploymentContract {
         Quorate caller = openLazily("caller");
         ServiceBalancer payments = caller.watchService(NAME, options);
         ServiceBalancer other = caller.watchService("shop/refunds", options);
-        assertThatThrownBy(other::pick).isInstanceOf(NoInstanceException.class).hasMessageContaining("not read yet");
+        assertThatThrownBy(other::pick).isInstanceOf(NoInstanceException.class).hasMessageContaining("has read nothing yet");
         listed(payments, 17);
 
         assertThat(payments.current().origin()).isEqualTo(ServiceSnapshot.Origin.LAST_GOOD_FILE);
@@ -398,13 +398,13 @@ public abstract class DiscoveryContract extends DeploymentContract {
 
         assertThat(ports(payments)).as("the last list remains").containsExactly(1);
         assertThatThrownBy(payments::pick)
-                .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining(NAME);
+                .isInstanceOf(SessionClosedException.class)
+                .hasMessageContaining("closed");
         assertThat(payments.callAsync(CompletableFuture::completedFuture)).isCompletedExceptionally();
         await(instances.closeAsync());
         ServiceBalancer next = client.watchService(NAME);
         await(client.closeAsync());
-        assertThatThrownBy(next::pick).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(next::pick).isInstanceOf(SessionClosedException.class);
         assertThatThrownBy(() -> client.watchService(NAME)).isInstanceOf(SessionClosedException.class);
         assertThatThrownBy(() -> client.registerService(NAME, endpoint(1))).isInstanceOf(SessionClosedException.class);
     }

@@ -459,7 +459,7 @@ public abstract class GroupContract extends RecipeContract {
         Watcher<GroupSnapshot> group = client.watchGroup(NAME);
         await(client.closeAsync());
         assertThatThrownBy(() -> await(group.awaitAsync(snapshot -> true)))
-                .isInstanceOf(IllegalStateException.class)
+                .isInstanceOf(SessionClosedException.class)
                 .hasMessageContaining("closed");
     }
 

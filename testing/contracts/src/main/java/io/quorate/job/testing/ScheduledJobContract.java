@@ -185,7 +185,7 @@ public abstract class ScheduledJobContract extends JobContract {
     @Test
     void runContinuesThroughTheDeathOfTheServicesLeader() {
         fixture().require(Fault.KILL_LEADER);
-        // On a busy machine, an election may take longer than the usual time-out. The run would then have to stop.
+        // On a busy machine, an election may take longer than the usual timeout. The run would then have to stop.
         ScheduledJob job = start(open("a", Duration.ofSeconds(40)), EACH_MINUTE, log.lasting("a"), options -> options);
         advanceToRun(minute(1));
 

@@ -459,7 +459,7 @@ public abstract class LeaderElectionContract extends LeadershipContract {
                                 .stopGrace(fixture().sessionTimeout().dividedBy(2))
                                 .build()))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("a quarter of the session time-out");
+                .hasMessageContaining("a quarter of the session timeout");
     }
 
     @Test

@@ -1,4 +1,5 @@
 package io.quorate.leader.testing;
+import io.quorate.SessionClosedException;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -540,11 +541,11 @@ public abstract class LeaderLatchContract extends LeadershipContract {
         late.start();
         eventually(() -> late.state().equals(new Candidate.State.Closed(true)), "a closed client has none");
         assertThatThrownBy(late::start)
-                .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("its client is closed");
+                .isInstanceOf(SessionClosedException.class)
+                .hasMessageContaining("this client is closed");
         assertThatThrownBy(() -> await(a.awaitAsync()))
-                .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("its client is closed");
+                .isInstanceOf(SessionClosedException.class)
+                .hasMessageContaining("this client is closed");
         assertThat(recorder.failures()).isEmpty();
     }
 
@@ -607,12 +608,12 @@ public abstract class LeaderLatchContract extends LeadershipContract {
     }
 
     @Test
-    void blockingCallOnTheLaneIsRefusedRatherThanDeadlocked() {
+    void blockingCallOnTheEventLoopIsRefusedRatherThanDeadlocked() {
         Quorate client = open("a");
         LeaderLatch latch = client.leaderLatch(NAME);
         latch.start();
         CompletableFuture<@Nullable Throwable> thrown = new CompletableFuture<>();
-        session(client).scheduler().execute(() -> {
+        session(client).eventLoop().execute(() -> {
             try {
                 latch.await(Duration.ofSeconds(1));
                 thrown.complete(null);

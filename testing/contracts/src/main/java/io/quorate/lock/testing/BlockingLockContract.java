@@ -8,7 +8,7 @@ import io.quorate.SessionClosedException;
 import io.quorate.TimeoutExceededException;
 import io.quorate.lease.Contender;
 import io.quorate.lock.DistributedReadWriteLock.WriteLease;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.spi.testing.Fault;
 import io.quorate.spi.testing.OneThread;
 import java.time.Duration;
@@ -121,10 +121,10 @@ abstract class BlockingLockContract extends JavaLockContract {
     }
 
     @Test
-    void blockingCallOnTheLaneIsRefusedRatherThanDeadlocked() {
+    void blockingCallOnTheEventLoopIsRefusedRatherThanDeadlocked() {
         Quorate a = open("a");
         CompletableFuture<@Nullable Throwable> thrown = new CompletableFuture<>();
-        session(a).scheduler().execute(() -> {
+        session(a).eventLoop().execute(() -> {
             try {
                 a.lock(NAME).acquire(Duration.ofSeconds(1));
                 thrown.complete(null);

@@ -14,7 +14,7 @@ import io.quorate.QuorateException;
 import io.quorate.lease.Contender;
 import io.quorate.lease.Lease;
 import io.quorate.lease.Lease.SuspensionPolicy;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import java.util.ArrayList;

@@ -11,7 +11,7 @@ import io.quorate.lease.FencingGate;
 import io.quorate.lease.Lease;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.Lease.SuspensionPolicy;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
@@ -169,7 +169,7 @@ abstract class LockFaultContract extends BlockingLockContract {
         fixture().cut(session);
         eventually(() -> session.state() == SessionState.SUSPENDED, "the connection is lost");
         eventually(() -> lease.state() != Lease.State.HELD, "the lease is in doubt");
-        assertThat(lease.state()).isEqualTo(Lease.State.DOUBT);
+        assertThat(lease.state()).isEqualTo(Lease.State.SUSPENDED);
         assertThat(lease.isHeld()).isTrue();
         fixture().restore(session);
 

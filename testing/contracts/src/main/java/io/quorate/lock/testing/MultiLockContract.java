@@ -15,7 +15,7 @@ import io.quorate.TimeoutExceededException;
 import io.quorate.lease.Contender;
 import io.quorate.lease.Lease;
 import io.quorate.lease.Lease.LossCause;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.spi.testing.Fault;
 import io.quorate.spi.testing.VirtualTime;
 import io.quorate.testing.RecipeContract;

@@ -4,7 +4,7 @@ import io.quorate.Quorate;
 import io.quorate.lease.Contender;
 import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.lock.DistributedLock;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.lock.LockOptions;
 import io.quorate.testing.RecipeContract;
 import java.util.List;

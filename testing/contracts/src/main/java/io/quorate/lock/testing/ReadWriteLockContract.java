@@ -17,7 +17,7 @@ import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.lease.QueueView;
 import io.quorate.lock.DistributedReadWriteLock.WriteLease;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.testing.Fault;

@@ -13,7 +13,7 @@ import io.quorate.TooLargeException;
 import io.quorate.lease.Contender;
 import io.quorate.lease.QueueView;
 import io.quorate.lock.DistributedSemaphore;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.lock.SemaphoreOptions;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;

@@ -8,7 +8,7 @@ import io.quorate.Commit;
 import io.quorate.CommitFailedException;
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.queue.TaskLease;
 import io.quorate.queue.TaskQueue;
 import io.quorate.queue.TaskQueueOptions;

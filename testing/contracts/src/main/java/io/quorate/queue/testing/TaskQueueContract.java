@@ -328,7 +328,7 @@ public abstract class TaskQueueContract extends RecipeContract {
         assertThat(await(dying.getAsync(RESULT)).flatMap(Entry::optionalValue)).contains(Bytes.utf8("in time"));
     }
 
-    /** Takes a whole session time-out. Elsewhere the contract of locks checks the same deadline. */
+    /** Takes a whole session timeout. Elsewhere the contract of locks checks the same deadline. */
     @Test
     void disconnectedConsumerLosesItsTaskBeforeTheNextOneGetsIt() {
         Assumptions.assumeTrue(fixture().virtualTime().isPresent(), "needs virtual time");

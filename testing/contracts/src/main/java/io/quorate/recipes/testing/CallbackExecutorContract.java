@@ -1,4 +1,5 @@
 package io.quorate.recipes.testing;
+import io.quorate.spi.SessionEvent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -25,8 +26,8 @@ import io.quorate.leader.LeaderLatch;
 import io.quorate.leader.Leadership;
 import io.quorate.leader.testing.TermRecorder;
 import io.quorate.lease.Lease.LossCause;
-import io.quorate.lock.Acquirable;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.Acquirable;
+import io.quorate.lease.LockLease;
 import io.quorate.queue.TaskQueue;
 import io.quorate.spi.testing.Fault;
 import io.quorate.spi.testing.UserFailure;
@@ -240,7 +241,7 @@ public abstract class CallbackExecutorContract extends RecipeContract {
         executor.beErratic();
         List<String> told = new CopyOnWriteArrayList<>();
         QuorateListener listener = event -> {
-            if (!(event instanceof QuorateListener.SessionChanged || event instanceof QuorateListener.OperationEnded)) {
+            if (!(event instanceof SessionEvent.Changed || event instanceof SessionEvent.OperationEnded)) {
                 told.add(event.getClass().getSimpleName());
             }
         };
@@ -253,13 +254,13 @@ public abstract class CallbackExecutorContract extends RecipeContract {
         List<String> expected = new ArrayList<>();
         for (int round = 0; round < ROUNDS; round++) {
             await(acquire(a).closeAsync());
-            expected.addAll(List.of("LockAcquired", "LockReleased"));
+            expected.addAll(List.of("Acquired", "Released"));
         }
 
         eventually(() -> told.size() >= expected.size(), "all events are told");
-        assertThat(told).hasSizeGreaterThanOrEqualTo(expected.size()).containsOnly("LockAcquired", "LockReleased");
+        assertThat(told).hasSizeGreaterThanOrEqualTo(expected.size()).containsOnly("Acquired", "Released");
         for (int i = 0; i < told.size(); i++) {
-            assertThat(told.get(i)).isEqualTo(i % 2 == 0 ? "LockAcquired" : "LockReleased");
+            assertThat(told.get(i)).isEqualTo(i % 2 == 0 ? "Acquired" : "Released");
         }
     }
 

@@ -25,7 +25,7 @@ import io.quorate.job.JobSnapshot;
 import io.quorate.job.Schedule;
 import io.quorate.lease.Contender;
 import io.quorate.lease.QueueView;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.shard.Shard;
 import io.quorate.shard.ShardMap;
 import io.quorate.shard.ShardOptions;

@@ -1,7 +1,7 @@
 package io.quorate.recipes.testing;
 
 import io.quorate.Subscription;
-import io.quorate.spi.Scheduler;
+import io.quorate.spi.EventLoop;
 import io.quorate.spi.Ticker;
 import io.quorate.spi.testing.UserFailure;
 import java.time.Duration;
@@ -28,7 +28,7 @@ class HostileExecutor implements Executor {
 
     /** Returns one that runs the tasks that it takes on an executor. If that decides what time it is, this one does so as well. */
     static HostileExecutor on(Executor executor, long seed) {
-        return executor instanceof Scheduler lane ? new HostileLane(lane, seed) : new HostileExecutor(executor, seed);
+        return executor instanceof EventLoop eventLoop ? new HostileEventLoop(eventLoop, seed) : new HostileExecutor(executor, seed);
     }
 
     /** Refuses every task from now on. */
@@ -72,28 +72,28 @@ class HostileExecutor implements Executor {
     }
 
     /** One for a world in virtual time. */
-    private static final class HostileLane extends HostileExecutor implements Scheduler {
+    private static final class HostileEventLoop extends HostileExecutor implements EventLoop {
 
-        private final Scheduler lane;
+        private final EventLoop eventLoop;
 
-        HostileLane(Scheduler lane, long seed) {
-            super(lane, seed);
-            this.lane = lane;
+        HostileEventLoop(EventLoop eventLoop, long seed) {
+            super(eventLoop, seed);
+            this.eventLoop = eventLoop;
         }
 
         @Override
         public Subscription schedule(Runnable task, Duration delay) {
-            return lane.schedule(task, delay);
+            return eventLoop.schedule(task, delay);
         }
 
         @Override
-        public boolean isOnLane() {
-            return lane.isOnLane();
+        public boolean inEventLoop() {
+            return eventLoop.inEventLoop();
         }
 
         @Override
         public Ticker ticker() {
-            return lane.ticker();
+            return eventLoop.ticker();
         }
     }
 }

@@ -153,7 +153,7 @@ public final class ImposedLimit implements Limit {
             return new EndedWatch(
                     (Key) requireNonNull(arguments.get(0)),
                     (Watch.Scope) requireNonNull(arguments.get(1)),
-                    session.scheduler().schedule(() -> listener.onEnd(cause), Duration.ZERO));
+                    session.eventLoop().schedule(() -> listener.onEnd(cause), Duration.ZERO));
         }
 
         @Override

@@ -268,10 +268,10 @@ public abstract class RefusalContract extends RecipeContract {
         return label + "-" + ++names + "x";
     }
 
-    /** Gives the recipes time to meet the limit. In real time that is some round trips, which the lane of the rival times. */
+    /** Gives the recipes time to meet the limit. In real time that is some round trips, which the event loop of the rival times. */
     private void letRecipesTry() {
         CompletableFuture<Boolean> over = new CompletableFuture<>();
-        session(rival).scheduler().schedule(() -> over.complete(true), Duration.ofMillis(isVirtual() ? 3_000 : 50));
+        session(rival).eventLoop().schedule(() -> over.complete(true), Duration.ofMillis(isVirtual() ? 3_000 : 50));
         await(over);
     }
 

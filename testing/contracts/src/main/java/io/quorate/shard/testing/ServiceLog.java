@@ -104,7 +104,7 @@ public final class ServiceLog {
     }
 
     /**
-     * Called before a test ends the session of an instance without waiting for its time-out. The instance then still believes in the shards that it
+     * Called before a test ends the session of an instance without waiting for its timeout. The instance then still believes in the shards that it
      * has just got, and may begin to serve them after their next owner.
      */
     public void endsAtOnce(String instance) {

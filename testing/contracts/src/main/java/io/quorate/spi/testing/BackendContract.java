@@ -51,7 +51,7 @@ public abstract class BackendContract
                 TicketContract,
                 UnknownOutcomeContract,
                 LimitsContract,
-                LaneContract {
+                EventLoopContract {
 
     private @Nullable BackendFixture fixture;
     private final List<RecordedView> views = new ArrayList<>();
@@ -78,7 +78,7 @@ public abstract class BackendContract
 
     @Override
     public RecordedView watching(Session session, Key key, Watch.Scope scope) {
-        RecordedView view = new RecordedView(session.scheduler()::isOnLane);
+        RecordedView view = new RecordedView(session.eventLoop()::inEventLoop);
         views.add(view);
         session.watch(key, scope, view);
         return view;

@@ -45,7 +45,7 @@ public interface BackendFixture extends AutoCloseable {
     }
 
     /**
-     * Returns the time-out of the sessions that tests open: as short as this service copes with without expiring healthy
+     * Returns the timeout of the sessions that tests open: as short as this service copes with without expiring healthy
      * sessions, so that tests of expiry take little time.
      */
     Duration sessionTimeout();
@@ -64,7 +64,7 @@ public interface BackendFixture extends AutoCloseable {
         return 0;
     }
 
-    /** Returns the margin of every proof: the larger of 50 ms and 2 % of the time-out. */
+    /** Returns the margin of every proof: the larger of 50 ms and 2 % of the timeout. */
     default Duration proofMargin() {
         return Duration.ofNanos(
                 Math.max(Duration.ofMillis(50).toNanos(), sessionTimeout().toNanos() / 50));
@@ -171,7 +171,7 @@ public interface BackendFixture extends AutoCloseable {
         throw lacks(Fault.CUT);
     }
 
-    /** Has the service expire the session, as if its time-out had passed; returns once that is decided. */
+    /** Has the service expire the session, as if its timeout had passed; returns once that is decided. */
     default void expire(Session session) {
         throw lacks(Fault.EXPIRE);
     }
@@ -199,7 +199,7 @@ public interface BackendFixture extends AutoCloseable {
         throw lacks(Fault.STOP_SERVICE);
     }
 
-    /** Starts the service that {@link #stopService} stopped. Sessions that have not outlived their time-out survive. */
+    /** Starts the service that {@link #stopService} stopped. Sessions that have not outlived their timeout survive. */
     default void startService() {
         throw lacks(Fault.STOP_SERVICE);
     }

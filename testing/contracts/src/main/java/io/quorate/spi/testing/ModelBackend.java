@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
  * thread of its {@link VirtualTime}. Waiting for it means running that world, so {@link #close()} runs it until all
  * sessions have ended, unless it is called from within an event, where it begins the end only.
  *
- * <p>Between sessions of one client there is no difference but the lane: each has a connection of its own.
+ * <p>Between sessions of one client there is no difference but the event loop: each has a connection of its own.
  */
 public final class ModelBackend implements Backend {
 
@@ -96,7 +96,7 @@ public final class ModelBackend implements Backend {
         UNKNOWN_IS_REPORTED_AS_GONE,
         /** A session is proven from the arrival of the confirmation, not from the sending of the renewal. */
         PROOF_COUNTS_FROM_THE_REPLY,
-        /** A session counts as proven for its whole time-out. */
+        /** A session counts as proven for its whole timeout. */
         PROOF_HAS_NO_MARGIN,
         /** Operations prove nothing; only the renewals that the backend sends by itself do. */
         OPERATIONS_PROVE_NOTHING,
@@ -118,8 +118,8 @@ public final class ModelBackend implements Backend {
         DEQUEUE_REMOVES_THE_FIRST,
         /** A queue stays when it is empty. */
         EMPTY_QUEUE_STAYS,
-        /** The lane accepts tasks after its session has ended. */
-        LANE_OUTLIVES_SESSION,
+        /** The event loop accepts tasks after its session has ended. */
+        EVENT_LOOP_OUTLIVES_SESSION,
         /** Operations after the end of the session wait for ever. */
         OPERATION_AFTER_THE_END_HANGS,
         /** A service that shows an older state than the session has seen is believed. */
@@ -142,8 +142,8 @@ public final class ModelBackend implements Backend {
         STATE_IS_TOLD_TOO_EARLY,
         /** A closed registration of a state listener goes on. */
         CLOSED_STATE_LISTENER_IS_TOLD,
-        /** Replies are not passed to the lane. */
-        LANE_IS_BYPASSED,
+        /** Replies are not passed to the event loop. */
+        EVENT_LOOP_IS_BYPASSED,
         /** A session ends with its connection. */
         SESSION_ENDS_WITH_CONNECTION,
         /** Closing does not wait for operations in flight. */
@@ -178,7 +178,7 @@ public final class ModelBackend implements Backend {
     private final VirtualTime time;
     private final String name;
     private final Set<ModelSession> sessions = new LinkedHashSet<>();
-    private final List<Lane> lanes = new ArrayList<>();
+    private final List<VirtualEventLoop> eventLoops = new ArrayList<>();
     private boolean closed;
 
     ModelBackend(ModelService service, VirtualTime time, String name) {
@@ -194,11 +194,11 @@ public final class ModelBackend implements Backend {
         if (closed) {
             throw new IllegalStateException("this backend is closed; create a new one");
         }
-        Lane lane = time.newLane(name + "/" + options.ownerName());
-        lanes.add(lane);
-        Opening opening = new Opening(options, lane);
-        lane.execute(opening::attempt);
-        lane.schedule(opening::giveUp, CONNECTION_TIMEOUT);
+        VirtualEventLoop eventLoop = time.newEventLoop(name + "/" + options.ownerName());
+        eventLoops.add(eventLoop);
+        Opening opening = new Opening(options, eventLoop);
+        eventLoop.execute(opening::attempt);
+        eventLoop.schedule(opening::giveUp, CONNECTION_TIMEOUT);
         return opening.result;
     }
 
@@ -207,26 +207,26 @@ public final class ModelBackend implements Backend {
 
         private final CompletableFuture<Session> result = new CompletableFuture<>();
         private final SessionOptions options;
-        private final Lane lane;
+        private final VirtualEventLoop eventLoop;
         private boolean ended;
 
-        Opening(SessionOptions options, Lane lane) {
+        Opening(SessionOptions options, VirtualEventLoop eventLoop) {
             this.options = options;
-            this.lane = lane;
+            this.eventLoop = eventLoop;
         }
 
         void attempt() {
             if (ended || result.isDone()) {
                 ended = true;
-                lane.shutdown();
+                eventLoop.shutdown();
                 return;
             }
             if (!service.isRunning()) {
-                lane.schedule(this::attempt, RETRY_DELAY);
+                eventLoop.schedule(this::attempt, RETRY_DELAY);
                 return;
             }
-            ModelSession session = new ModelSession(ModelBackend.this, service, lane, options);
-            session.open(() -> accepted(session), () -> lane.schedule(this::attempt, RETRY_DELAY));
+            ModelSession session = new ModelSession(ModelBackend.this, service, eventLoop, options);
+            session.open(() -> accepted(session), () -> eventLoop.schedule(this::attempt, RETRY_DELAY));
         }
 
         private void accepted(ModelSession session) {
@@ -318,11 +318,11 @@ public final class ModelBackend implements Backend {
         return time;
     }
 
-    /** Returns the names of the lanes that have not ended. */
-    List<String> liveLanes() {
-        return lanes.stream()
-                .filter(lane -> !lane.isTerminated())
-                .map(Lane::toString)
+    /** Returns the names of the event loops that have not ended. */
+    List<String> liveEventLoops() {
+        return eventLoops.stream()
+                .filter(eventLoop -> !eventLoop.isTerminated())
+                .map(VirtualEventLoop::toString)
                 .toList();
     }
 

@@ -156,7 +156,7 @@ public final class ModelFixture implements BackendFixture {
 
     @Override
     public void pause(Session session, Duration duration) {
-        ((ModelSession) session).scheduler().pause(duration);
+        ((ModelSession) session).eventLoop().pause(duration);
     }
 
     @Override
@@ -169,12 +169,12 @@ public final class ModelFixture implements BackendFixture {
         return service.audit();
     }
 
-    /** In a world of one thread, the lanes are what corresponds to the threads of a client. */
+    /** In a world of one thread, the event loops are what corresponds to the threads of a client. */
     @Override
     public Set<String> clientThreads() {
-        Set<String> lanes = new TreeSet<>();
-        service.clients().forEach(client -> lanes.addAll(client.liveLanes()));
-        return lanes;
+        Set<String> eventLoops = new TreeSet<>();
+        service.clients().forEach(client -> eventLoops.addAll(client.liveEventLoops()));
+        return eventLoops;
     }
 
     @Override

@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The client's connection of one session: it opens the session, renews it, notices silence, and comes back after a loss.
  *
- * <p>Messages are passed to the lane, so a client that pauses handles them late.
+ * <p>Messages are passed to the event loop, so a client that pauses handles them late.
  */
 final class ModelLink {
 
     private static final Duration MIN_MARGIN = Duration.ofMillis(50);
     private static final Duration RECONNECT_DELAY = Duration.ofMillis(20);
 
-    /** Reacts to changes of the connection. All methods run on the lane. */
+    /** Reacts to changes of the connection. All methods run on the event loop. */
     interface Owner {
         void onAttached();
 
@@ -33,7 +33,7 @@ final class ModelLink {
 
     private final ModelService service;
     private final VirtualTime time;
-    private final Lane lane;
+    private final VirtualEventLoop eventLoop;
     private final Duration timeout;
     private final Owner owner;
     private @Nullable SessionId id;
@@ -46,10 +46,10 @@ final class ModelLink {
     private long lastHeardNanos;
     private long provenUntilNanos = Long.MIN_VALUE;
 
-    ModelLink(ModelService service, Lane lane, Duration timeout, Owner owner) {
+    ModelLink(ModelService service, VirtualEventLoop eventLoop, Duration timeout, Owner owner) {
         this.service = service;
         this.time = service.time();
-        this.lane = lane;
+        this.eventLoop = eventLoop;
         this.timeout = timeout;
         this.owner = owner;
     }
@@ -77,13 +77,13 @@ final class ModelLink {
         return seenRevision;
     }
 
-    /** Opens the session; then runs one of the two on the lane. */
+    /** Opens the session; then runs one of the two on the event loop. */
     void open(Runnable onAccepted, Runnable onRefused) {
         long sentNanos = time.nowNanos();
         ModelConnection over = new ModelConnection(
                 time,
                 service.maxLatency(),
-                broken -> onLane(() -> {
+                broken -> onEventLoop(() -> {
                     if (id == null) {
                         onRefused.run();
                     } else {
@@ -121,20 +121,20 @@ final class ModelLink {
     void fromService(ModelConnection over, Runnable message) {
         over.toClient(() -> {
             lastHeardNanos = time.nowNanos();
-            if (service.has(Bug.LANE_IS_BYPASSED) && id != null && !ended) {
+            if (service.has(Bug.EVENT_LOOP_IS_BYPASSED) && id != null && !ended) {
                 message.run();
             } else {
-                onLane(message);
+                onEventLoop(message);
             }
         });
     }
 
-    /** Runs something on the lane, unless the session has ended by then. */
-    void onLane(Runnable task) {
-        if (lane.isShutdown()) {
+    /** Runs something on the event loop, unless the session has ended by then. */
+    void onEventLoop(Runnable task) {
+        if (eventLoop.isShutdown()) {
             return;
         }
-        lane.execute(() -> {
+        eventLoop.execute(() -> {
             if (!ended) {
                 task.run();
             }
@@ -161,14 +161,14 @@ final class ModelLink {
         ModelConnection over = connection;
         if (attached && over != null) {
             if (time.nowNanos() - lastHeardNanos > timeout.toNanos() * 2 / 3) {
-                time.note(lane + " hears nothing and gives the connection up");
+                time.note(eventLoop + " hears nothing and gives the connection up");
                 over.abandon();
                 lost(over);
             } else {
                 sendRenewal(over);
             }
         }
-        lane.schedule(this::renew, timeout.dividedBy(5));
+        eventLoop.schedule(this::renew, timeout.dividedBy(5));
     }
 
     private void sendRenewal(ModelConnection over) {
@@ -204,7 +204,7 @@ final class ModelLink {
             owner.onDetached();
         }
         if (!ended) {
-            lane.schedule(this::connect, RECONNECT_DELAY);
+            eventLoop.schedule(this::connect, RECONNECT_DELAY);
         }
     }
 
@@ -213,7 +213,7 @@ final class ModelLink {
             return;
         }
         long sentNanos = time.nowNanos();
-        ModelConnection over = new ModelConnection(time, service.maxLatency(), broken -> onLane(() -> lost(broken)));
+        ModelConnection over = new ModelConnection(time, service.maxLatency(), broken -> onEventLoop(() -> lost(broken)));
         connection = over;
         if (hanging) {
             over.hang();
@@ -229,7 +229,7 @@ final class ModelLink {
         if (cut) {
             over.breakUp();
         }
-        lane.schedule(() -> giveUpUnlessAttached(over), timeout.dividedBy(3));
+        eventLoop.schedule(() -> giveUpUnlessAttached(over), timeout.dividedBy(3));
     }
 
     private void giveUpUnlessAttached(ModelConnection over) {

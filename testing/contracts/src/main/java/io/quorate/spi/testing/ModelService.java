@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Every message that arrives is handled at once and in full. The state is an immutable value that a commit replaces, so
  * most of the contract holds by construction: what is left is to remember the outcomes of operations until their replies
  * have arrived, to send the difference that a commit makes to those who watch it before the reply to the commit, and to
- * forget sessions that have been silent for their time-out.
+ * forget sessions that have been silent for their timeout.
  *
  * <p>It is as unkind as the contract allows: revisions have gaps, reads with {@link io.quorate.spi.Read#ANY} are stale,
  * the sequence numbers of a new queue may begin just below their overflow.
@@ -147,7 +147,7 @@ public final class ModelService {
         sessions.values().forEach(ModelService::disconnect);
     }
 
-    /** Serves again. Every session gets its whole time-out to come back. */
+    /** Serves again. Every session gets its whole timeout to come back. */
     public void start() {
         if (running) {
             return;
@@ -192,7 +192,7 @@ public final class ModelService {
         return copy;
     }
 
-    /** Expires a session as if it had been silent for its time-out. */
+    /** Expires a session as if it had been silent for its timeout. */
     public void expire(SessionId id) {
         SessionRecord session = sessions.get(id);
         if (session == null) {

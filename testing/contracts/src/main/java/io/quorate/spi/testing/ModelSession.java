@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The client side of a session of the model.
  *
- * <p>All of it happens on the lane, except that an operation is numbered in the call itself: the order of the calls is the
+ * <p>All of it happens on the event loop, except that an operation is numbered in the call itself: the order of the calls is the
  * order of the operations. An operation stays in {@link #pending} until its reply has arrived or the session has ended,
  * and is sent again over each new connection until then.
  */
@@ -59,7 +59,7 @@ final class ModelSession implements Session, ModelLink.Owner {
     private final ModelBackend backend;
     private final ModelService service;
     private final VirtualTime time;
-    private final Lane lane;
+    private final VirtualEventLoop eventLoop;
     private final SessionOptions options;
     private final Namespace namespace;
     private final Map<Long, Pending<?>> pending = new LinkedHashMap<>();
@@ -72,17 +72,17 @@ final class ModelSession implements Session, ModelLink.Owner {
     private boolean closing;
     private boolean losesNextRequest;
 
-    ModelSession(ModelBackend backend, ModelService service, Lane lane, SessionOptions options) {
+    ModelSession(ModelBackend backend, ModelService service, VirtualEventLoop eventLoop, SessionOptions options) {
         this.backend = backend;
         this.service = service;
         this.time = service.time();
-        this.lane = lane;
+        this.eventLoop = eventLoop;
         this.options = options;
         this.namespace = new Namespace(options.namespace());
-        this.link = new ModelLink(service, lane, options.timeout(), this);
+        this.link = new ModelLink(service, eventLoop, options.timeout(), this);
     }
 
-    /** Opens the session; then runs one of the two on the lane. */
+    /** Opens the session; then runs one of the two on the event loop. */
     void open(Runnable onAccepted, Runnable onRefused) {
         link.open(onAccepted, onRefused);
     }
@@ -128,8 +128,8 @@ final class ModelSession implements Session, ModelLink.Owner {
     }
 
     @Override
-    public Lane scheduler() {
-        return lane;
+    public VirtualEventLoop eventLoop() {
+        return eventLoop;
     }
 
     @Override
@@ -260,7 +260,7 @@ final class ModelSession implements Session, ModelLink.Owner {
         }
         ModelWatch watch = new ModelWatch(this, service, namespace, nextNumber++, key, scope, listener);
         watches.put(watch.number(), watch);
-        lane.execute(() -> {
+        eventLoop.execute(() -> {
             ModelConnection over = link.attached();
             if (over != null) {
                 register(watch, over);
@@ -402,9 +402,9 @@ final class ModelSession implements Session, ModelLink.Owner {
         pending.put(operation.number, operation);
         if (service.has(Bug.OPERATIONS_OVERTAKE_EACH_OTHER)) {
             Duration detour = Duration.ofNanos(time.random().nextLong(1_000_000));
-            time.after(detour, () -> link.onLane(() -> send(operation)));
+            time.after(detour, () -> link.onEventLoop(() -> send(operation)));
         } else {
-            lane.execute(() -> send(operation));
+            eventLoop.execute(() -> send(operation));
         }
     }
 
@@ -440,7 +440,7 @@ final class ModelSession implements Session, ModelLink.Owner {
             public void difference(List<WatchBatch.Change> changes, long revision) {
                 Runnable arrival = () -> ifOpen(watch, () -> watch.onDifference(changes, revision), revision);
                 if (service.has(Bug.REPLY_OVERTAKES_BATCH)) {
-                    time.after(service.maxLatency().multipliedBy(10), () -> link.onLane(arrival));
+                    time.after(service.maxLatency().multipliedBy(10), () -> link.onEventLoop(arrival));
                 } else {
                     link.fromService(over, arrival);
                 }
@@ -535,9 +535,9 @@ final class ModelSession implements Session, ModelLink.Owner {
             CompletableFuture<@Nullable Void> unused =
                     close.future.whenComplete((result, failure) -> end(SessionState.CLOSED));
             addPending(close);
-            lane.schedule(() -> end(SessionState.CLOSED), ModelBackend.CONNECTION_TIMEOUT);
+            eventLoop.schedule(() -> end(SessionState.CLOSED), ModelBackend.CONNECTION_TIMEOUT);
             if (service.has(Bug.CLOSE_OVERTAKES_OPERATIONS)) {
-                lane.execute(() -> end(SessionState.CLOSED));
+                eventLoop.execute(() -> end(SessionState.CLOSED));
             }
         } else if (service.has(Bug.SECOND_CLOSE_HANGS)) {
             return new CompletableFuture<>();
@@ -574,9 +574,9 @@ final class ModelSession implements Session, ModelLink.Owner {
         }
         watches.clear();
         tellState();
-        lane.execute(() -> {
-            if (!service.has(Bug.LANE_OUTLIVES_SESSION)) {
-                lane.shutdown();
+        eventLoop.execute(() -> {
+            if (!service.has(Bug.EVENT_LOOP_OUTLIVES_SESSION)) {
+                eventLoop.shutdown();
             }
             backend.ended(this);
             end.complete(null);
@@ -608,7 +608,7 @@ final class ModelSession implements Session, ModelLink.Owner {
     }
 
     void note(Supplier<String> what) {
-        time.note(() -> lane + " " + what.get());
+        time.note(() -> eventLoop + " " + what.get());
     }
 
     void checkThread() {

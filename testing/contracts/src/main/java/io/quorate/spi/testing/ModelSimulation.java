@@ -71,12 +71,12 @@ public final class ModelSimulation {
 
     // ---- clients
 
-    /** Opens a client whose callbacks run on a lane of its own. */
+    /** Opens a client whose callbacks run on an event loop of its own. */
     public Quorate open(String owner) {
         QuorateOptions options = QuorateOptions.builder()
                 .ownerName(owner)
                 .sessionTimeout(fixture.sessionTimeout())
-                .callbackExecutor(world.newLane("callbacks of " + owner))
+                .callbackExecutor(world.newEventLoop("callbacks of " + owner))
                 .build();
         Quorate client = fixture.await(Quorate.openAsync(fixture.newBackend(), options));
         clients.add(client);

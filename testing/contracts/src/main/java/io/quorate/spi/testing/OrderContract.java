@@ -125,12 +125,12 @@ interface OrderContract extends ContractWorld {
 
     @Test
     @Guarantee(3)
-    default void operationsIssuedOnTheLaneKeepTheirOrderToo() {
+    default void operationsIssuedOnTheEventLoopKeepTheirOrderToo() {
         Session session = open();
         create(session, A, "start");
         List<CompletableFuture<CommitResult>> updates = new ArrayList<>();
         CompletableFuture<Void> issued = new CompletableFuture<>();
-        session.scheduler().execute(() -> {
+        session.eventLoop().execute(() -> {
             updates.addAll(issueUpdates(session));
             issued.complete(null);
         });

@@ -33,7 +33,7 @@ interface ProofContract extends ContractWorld {
         assertThat(least).isGreaterThanOrEqualTo(timeoutNanos() / 4);
     }
 
-    /** Returns for how long the session was always proven at least during one and a half time-outs, and checks the deadline meanwhile. */
+    /** Returns for how long the session was always proven at least during one and a half timeouts, and checks the deadline meanwhile. */
     private long leastProofOfAPeriod(Session session) {
         AtomicLong least = new AtomicLong(Long.MAX_VALUE);
         AtomicLong last = new AtomicLong(session.provenUntilNanos());
@@ -52,7 +52,7 @@ interface ProofContract extends ContractWorld {
                     least.accumulateAndGet(proven - now, Math::min);
                     return now >= end;
                 },
-                "one and a half time-outs pass");
+                "one and a half timeouts pass");
         assertThat(violations).isEmpty();
         return least.get();
     }
@@ -84,7 +84,7 @@ interface ProofContract extends ContractWorld {
         eventually(() -> session.state() == SessionState.SUSPENDED, "the session is suspended");
         long proven = session.provenUntilNanos();
         long later = session.ticker().nanos() + timeoutNanos() / 5;
-        eventually(() -> session.ticker().nanos() >= later, "a fifth of the time-out passes");
+        eventually(() -> session.ticker().nanos() >= later, "a fifth of the timeout passes");
         assertThat(session.provenUntilNanos()).isEqualTo(proven);
         fixture().restore(session);
         eventually(() -> session.provenUntilNanos() > proven, "the deadline moves again");
@@ -97,7 +97,7 @@ interface ProofContract extends ContractWorld {
         Session session = openElsewhere("tester");
         long hungAt = session.ticker().nanos();
         fixture().hang(session);
-        eventually(() -> session.ticker().nanos() >= hungAt + timeoutNanos() / 2, "half a time-out passes");
+        eventually(() -> session.ticker().nanos() >= hungAt + timeoutNanos() / 2, "half a timeout passes");
         assertThat(session.provenUntilNanos()).isLessThanOrEqualTo(hungAt + longestProof());
         fixture().restore(session);
     }
@@ -134,7 +134,7 @@ interface ProofContract extends ContractWorld {
             time.advance(pause.minusNanos(1));
             AtomicLong proven = new AtomicLong();
             CompletableFuture<Void> resumed = new CompletableFuture<>();
-            session.scheduler().execute(() -> {
+            session.eventLoop().execute(() -> {
                 proven.set(session.provenUntilNanos());
                 resumed.complete(null);
             });

@@ -30,7 +30,7 @@ final class RecordedView implements WatchListener {
     /** The view after a batch. */
     record Moment(WatchBatch batch, Map<Key, Entry> entries) {}
 
-    private final BooleanSupplier onLane;
+    private final BooleanSupplier onEventLoop;
     private final ReentrantLock lock = new ReentrantLock();
     private final Map<Key, Entry> entries = new TreeMap<>();
     private final Map<Key, QueueEntry> places = new TreeMap<>();
@@ -39,10 +39,10 @@ final class RecordedView implements WatchListener {
     private final List<String> violations = new ArrayList<>();
 
     /**
-     * @param onLane tells whether the caller is on the lane on which batches are due
+     * @param onEventLoop tells whether the caller is on the event loop on which batches are due
      */
-    RecordedView(BooleanSupplier onLane) {
-        this.onLane = onLane;
+    RecordedView(BooleanSupplier onEventLoop) {
+        this.onEventLoop = onEventLoop;
     }
 
     @Override
@@ -58,7 +58,7 @@ final class RecordedView implements WatchListener {
     }
 
     private void check(WatchBatch batch) {
-        demand(onLane.getAsBoolean(), "is not on the lane", batch);
+        demand(onEventLoop.getAsBoolean(), "is not on the event loop", batch);
         demand(ends.isEmpty(), "comes after the end", batch);
         demand(batch.initial() == moments.isEmpty(), "is initial and not the first, or the reverse", batch);
         boolean tellsNothing = batch.gap() && batch.changes().isEmpty();

@@ -449,7 +449,7 @@ interface SessionContract extends ContractWorld {
     @Test
     @Guarantee(11)
     default void closeMayBeCalledInEveryKindOfCallback() {
-        closedBy(session -> session.scheduler().execute(session::close));
+        closedBy(session -> session.eventLoop().execute(session::close));
         closedBy(session -> {
             CompletableFuture<?> unused = session.get(A, Read.LATEST).thenRun(session::close);
         });
@@ -506,7 +506,7 @@ interface SessionContract extends ContractWorld {
         Backend backend = fixture().newBackend();
         Session session = await(backend.open(fixture().options("tester")));
         createOwned(session, A, "mine");
-        session.scheduler().execute(backend::close);
+        session.eventLoop().execute(backend::close);
         eventually(() -> session.state() == SessionState.CLOSED, "the session is closed");
         Session other = open("other");
         eventually(() -> !exists(other, A), "what it owned is gone");

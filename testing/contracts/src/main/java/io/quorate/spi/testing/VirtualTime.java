@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * were added. Stepping the world takes the first event, moves the clock to its instant and runs it. All randomness comes
  * from one seed, so the same seed and the same calls give the same {@link #trace()}, line by line.
  *
- * <p>A world with a jitter delays every event by a random time up to that jitter, to explore interleavings. Lanes keep
+ * <p>A world with a jitter delays every event by a random time up to that jitter, to explore interleavings. EventLoops keep
  * their order all the same.
  *
  * <p>It belongs to the thread that created it, and refuses all others.
@@ -121,9 +121,9 @@ public final class VirtualTime {
         };
     }
 
-    /** Makes a lane: a scheduler whose tasks run one at a time in this world. */
-    public Lane newLane(String name) {
-        return new Lane(this, name);
+    /** Makes an event loop: a scheduler whose tasks run one at a time in this world. */
+    public VirtualEventLoop newEventLoop(String name) {
+        return new VirtualEventLoop(this, name);
     }
 
     /**
@@ -209,7 +209,7 @@ public final class VirtualTime {
         return trace.stream().map(Note::toString).toList();
     }
 
-    /** Returns the exceptions that lane tasks have thrown. A lane survives them, and a test may insist on none. */
+    /** Returns the exceptions that event loop tasks have thrown. An event loop survives them, and a test may insist on none. */
     public List<Throwable> uncaught() {
         return List.copyOf(uncaught);
     }
@@ -219,9 +219,9 @@ public final class VirtualTime {
         return stepping;
     }
 
-    void recordUncaught(String lane, Throwable thrown) {
+    void recordUncaught(String eventLoop, Throwable thrown) {
         uncaught.add(thrown);
-        note(lane + " task threw " + thrown);
+        note(eventLoop + " task threw " + thrown);
     }
 
     /** Makes an error that shows the seed and how the trace ends. */

@@ -391,12 +391,12 @@ interface WatchContract extends ContractWorld {
     @Guarantee(4)
     default void closedWatchGetsNothingMore() {
         Session session = open();
-        RecordedView closed = new RecordedView(session.scheduler()::isOnLane);
+        RecordedView closed = new RecordedView(session.eventLoop()::inEventLoop);
         RecordedView open = begunWatching(session, A, Watch.Scope.ENTRY);
         Watch watch = session.watch(A, Watch.Scope.ENTRY, closed);
         eventually(closed::hasBegun, "the first batch arrives");
         CompletableFuture<Void> isClosed = new CompletableFuture<>();
-        session.scheduler().execute(() -> {
+        session.eventLoop().execute(() -> {
             watch.close();
             watch.close();
             isClosed.complete(null);
@@ -414,9 +414,9 @@ interface WatchContract extends ContractWorld {
     default void watchClosedBeforeItsFirstBatchGetsNone() {
         Session session = open();
         create(session, A, "a");
-        RecordedView view = new RecordedView(session.scheduler()::isOnLane);
+        RecordedView view = new RecordedView(session.eventLoop()::inEventLoop);
         CompletableFuture<Void> isClosed = new CompletableFuture<>();
-        session.scheduler().execute(() -> {
+        session.eventLoop().execute(() -> {
             session.watch(A, Watch.Scope.ENTRY, view).close();
             isClosed.complete(null);
         });
@@ -432,9 +432,9 @@ interface WatchContract extends ContractWorld {
         Session session = open();
         create(session, A, "a");
         for (int i = 0; i < 10; i++) {
-            RecordedView view = new RecordedView(session.scheduler()::isOnLane);
+            RecordedView view = new RecordedView(session.eventLoop()::inEventLoop);
             CompletableFuture<Integer> batchesAtTheClose = new CompletableFuture<>();
-            session.scheduler().execute(() -> {
+            session.eventLoop().execute(() -> {
                 CompletableFuture<?> reply = session.get(A, Read.LATEST);
                 Watch watch = session.watch(A, Watch.Scope.ENTRY, view);
                 CompletableFuture<?> unused = reply.thenRun(() -> {
@@ -454,7 +454,7 @@ interface WatchContract extends ContractWorld {
         Session session = open();
         List<Watch> watches = new ArrayList<>();
         for (Watch.Scope scope : Watch.Scope.values()) {
-            RecordedView view = new RecordedView(session.scheduler()::isOnLane);
+            RecordedView view = new RecordedView(session.eventLoop()::inEventLoop);
             watches.add(session.watch(QUEUE, scope, view));
             watches.add(session.watch(QUEUE, scope, view));
             eventually(() -> view.batches().size() == 2, "both first batches arrive");

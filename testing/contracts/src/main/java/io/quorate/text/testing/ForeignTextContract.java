@@ -7,7 +7,7 @@ import io.quorate.config.ConfigOptions;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
-import io.quorate.spi.internal.Printable;
+import io.quorate.internal.Printable;
 import io.quorate.testing.RecipeContract;
 import io.quorate.text.testing.HostileCaller.Limits;
 import java.util.ArrayList;

@@ -154,7 +154,7 @@ public abstract class ValueContract extends RecipeContract {
                     assertThatThrownBy(number::get).isInstanceOf(TimeoutExceededException.class);
                     return 1_000_000L;
                 }))
-                .as("the function takes longer than the time-out")
+                .as("the function takes longer than the timeout")
                 .isInstanceOf(TimeoutExceededException.class);
         fixture().hang(session);
         assertThatThrownBy(() -> number.addAndGet(10)).isInstanceOf(OutcomeUnknownException.class);
@@ -429,10 +429,10 @@ public abstract class ValueContract extends RecipeContract {
         return client.atomicValue(NAME, ValueCodec.text(), "none");
     }
 
-    /** Makes calls on the event lane, which delivers no result meanwhile. */
+    /** Makes calls on the event loop, which delivers no result meanwhile. */
     private <T> T beforeAnyResult(Quorate client, Supplier<T> calls) {
         CompletableFuture<T> made = new CompletableFuture<>();
-        session(client).scheduler().execute(() -> made.complete(calls.get()));
+        session(client).eventLoop().execute(() -> made.complete(calls.get()));
         return await(made);
     }
 

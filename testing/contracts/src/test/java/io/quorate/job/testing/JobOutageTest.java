@@ -1,4 +1,5 @@
 package io.quorate.job.testing;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Scheduled jobs during outages and hangs that outlast a session, in virtual time. */
 @ParameterizedClass
-@ValueSource(longs = {1, 2, 3, 4})
+@MethodSource("io.quorate.testing.Seeds#ofContracts")
 final class JobOutageTest extends JobContract {
 
     private final long seed;

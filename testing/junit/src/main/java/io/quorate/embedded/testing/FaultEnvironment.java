@@ -3,7 +3,7 @@ package io.quorate.embedded.testing;
 import io.quorate.embedded.member.MemberStore;
 import io.quorate.embedded.session.EnsembleControls;
 import io.quorate.embedded.session.Environment;
-import io.quorate.embedded.session.EventLane;
+import io.quorate.embedded.session.ClosableEventLoop;
 import io.quorate.embedded.transport.Network;
 import io.quorate.spi.Ticker;
 import java.util.Map;
@@ -77,7 +77,7 @@ final class FaultEnvironment implements Environment {
     }
 
     @Override
-    public EventLane.Factory lanes(EventLane.Factory lanes) {
-        return name -> new PausableLane(lanes.open(name));
+    public ClosableEventLoop.Factory eventLoops(ClosableEventLoop.Factory eventLoops) {
+        return name -> new PausableEventLoop(eventLoops.open(name));
     }
 }

@@ -246,19 +246,19 @@ public final class Faults {
      */
     public Fault pause(Quorate client) {
         EmbeddedBackend backend = ensemble.backendOf(client);
-        List<PausableLane> lanes = backend.lanes().stream()
-                .filter(PausableLane.class::isInstance)
-                .map(PausableLane.class::cast)
+        List<PausableEventLoop> eventLoops = backend.eventLoops().stream()
+                .filter(PausableEventLoop.class::isInstance)
+                .map(PausableEventLoop.class::cast)
                 .toList();
         return inject(
                 "pause(" + ensemble.nameOf(backend) + ")",
                 () -> {
-                    lanes.forEach(PausableLane::pause);
+                    eventLoops.forEach(PausableEventLoop::pause);
                     interferences.add(backend, HANG);
                 },
                 () -> {
                     interferences.remove(backend, HANG);
-                    lanes.forEach(PausableLane::resume);
+                    eventLoops.forEach(PausableEventLoop::resume);
                 });
     }
 
@@ -280,7 +280,7 @@ public final class Faults {
         ensemble.expire(ensemble.sessionOf(client).id().value());
     }
 
-    /** Ends a session as if its time-out had passed. Returns when the session has ended. */
+    /** Ends a session as if its timeout had passed. Returns when the session has ended. */
     public void expire(Session session) {
         history.add("expire(session " + session.id() + ")");
         ensemble.expire(session.id().value());
@@ -288,7 +288,7 @@ public final class Faults {
 
     /**
      * Closes the connections of a client, and prevents new ones until the fault is healed. If that takes longer than
-     * the session time-out, the session ends.
+     * the session timeout, the session ends.
      */
     public Fault cut(Quorate client) {
         EmbeddedBackend backend = ensemble.backendOf(client);
@@ -323,7 +323,7 @@ public final class Faults {
 
     // ---- clients of the ZooKeeper port
 
-    /** Ends the session of a ZooKeeper client as if its time-out had passed. Returns when the session has ended. */
+    /** Ends the session of a ZooKeeper client as if its timeout had passed. Returns when the session has ended. */
     public void expire(long session) {
         checkSession(session);
         history.add("expire(" + session + ")");
@@ -332,7 +332,7 @@ public final class Faults {
 
     /**
      * Closes the connection of a ZooKeeper client, and prevents new ones until the fault is healed. If that takes longer than
-     * the session time-out, the session ends.
+     * the session timeout, the session ends.
      */
     public Fault cut(long session) {
         checkSession(session);

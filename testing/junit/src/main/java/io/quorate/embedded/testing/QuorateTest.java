@@ -38,7 +38,7 @@ public @interface QuorateTest {
     /** The number of members, 1 to 7. */
     int members() default 3;
 
-    /** The session time-out of the clients in milliseconds, 100 to 60,000. */
+    /** The session timeout of the clients in milliseconds, 100 to 60,000. */
     long sessionTimeoutMillis() default 3_000;
 
     /** The silence in milliseconds after which a follower looks for a new leader, 50 to 30,000. */

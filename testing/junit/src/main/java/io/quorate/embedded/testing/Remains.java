@@ -1,6 +1,6 @@
 package io.quorate.embedded.testing;
 
-import static io.quorate.spi.internal.Printable.printable;
+import static io.quorate.internal.Printable.printable;
 
 import io.quorate.Commit;
 import io.quorate.CommitFailedException;
@@ -361,7 +361,7 @@ final class Remains {
         return Arrays.stream(thread.getStackTrace())
                 .filter(frame -> !frame.getClassName().startsWith("java.")
                         && !frame.getClassName().startsWith("jdk.")
-                        && !frame.getClassName().startsWith("io.quorate.internal."))
+                        && !frame.getClassName().startsWith("io.quorate.client."))
                 .findFirst()
                 .map(frame -> ", at " + frame)
                 .orElse("");

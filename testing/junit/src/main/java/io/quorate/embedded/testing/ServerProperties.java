@@ -1,9 +1,9 @@
 package io.quorate.embedded.testing;
 
-import static io.quorate.spi.internal.Printable.printable;
+import static io.quorate.internal.Printable.printable;
 
 import io.quorate.embedded.ZooKeeperPortOptions;
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.slf4j.Logger;

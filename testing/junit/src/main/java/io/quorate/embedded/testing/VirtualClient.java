@@ -1,6 +1,6 @@
 package io.quorate.embedded.testing;
 
-import static io.quorate.spi.internal.Printable.printable;
+import static io.quorate.internal.Printable.printable;
 
 import io.quorate.Quorate;
 import io.quorate.QuorateOptions;
@@ -42,7 +42,7 @@ public final class VirtualClient {
     private final VirtualClock clock;
     private final String name;
     private final Ticker ticker;
-    private final VirtualLanes lanes;
+    private final VirtualEventLoops eventLoops;
     private final FrontEnd frontEnd;
     private final Remembering backend;
     private final QuorateOptions options;
@@ -60,12 +60,12 @@ public final class VirtualClient {
         this.clock = clock;
         this.name = name;
         this.ticker = () -> clock.nanos() + skippedNanos;
-        this.lanes = new VirtualLanes(ensemble, ticker, this::planRun);
+        this.eventLoops = new VirtualEventLoops(ensemble, ticker, this::planRun);
         this.frontEnd = new FrontEnd(
                 ensemble::running,
                 this::planRun,
                 new Timers(ticker, due -> {}),
-                lanes,
+                eventLoops,
                 random,
                 VirtualEnsemble.CONNECTION_TIMEOUT,
                 HEAP);
@@ -73,7 +73,7 @@ public final class VirtualClient {
                 frontEnd, () -> new BackendView("virtual", true, List.of()), CompletableFuture::new, client -> {}));
         this.options = QuorateOptions.builder()
                 .ownerName(name)
-                .callbackExecutor(lanes.open("callbacks of " + name))
+                .callbackExecutor(eventLoops.open("callbacks of " + name))
                 .build();
     }
 
@@ -192,7 +192,7 @@ public final class VirtualClient {
         interfere("loses its next request", Interference.breakAtNext(Interference.Message.WRITE));
     }
 
-    /** Ends the session as if its time-out had passed. Has no effect without a leader. */
+    /** Ends the session as if its timeout had passed. Has no effect without a leader. */
     public void expire() {
         onSession("is to expire", expiring -> ensemble.expire(expiring.id().value()));
     }
@@ -245,7 +245,7 @@ public final class VirtualClient {
         if (paused || dead) {
             return;
         }
-        lanes.runTimers(ticker.nanos());
+        eventLoops.runTimers(ticker.nanos());
         if (!stepping) {
             stepping = true;
             try {
@@ -256,7 +256,7 @@ public final class VirtualClient {
                 stepping = false;
             }
         }
-        while (lanes.runNext() && !paused && !dead) {
+        while (eventLoops.runNext() && !paused && !dead) {
             // The tasks may cause more work, too.
         }
         planTimer();
@@ -264,7 +264,7 @@ public final class VirtualClient {
 
     private void planTimer() {
         long now = ticker.nanos();
-        long nanos = Math.min(frontEnd.nanosToTimer(now), lanes.nanosToTimer(now));
+        long nanos = Math.min(frontEnd.nanosToTimer(now), eventLoops.nanosToTimer(now));
         if (nanos != Long.MAX_VALUE) {
             long due = clock.nanos() + nanos;
             if (due < nextTimer || nextTimer <= clock.nanos()) {

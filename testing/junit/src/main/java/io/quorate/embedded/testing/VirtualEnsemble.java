@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *     VirtualClient second = ensemble.client("second");
  *     LockLease lease = first.quorate().lock("report").acquire();
  *     first.pause();
- *     LockLease next = second.quorate().lock("report").acquire(); // waits for 15 s of virtual time, the session time-out
+ *     LockLease next = second.quorate().lock("report").acquire(); // waits for 15 s of virtual time, the session timeout
  *     assertThat(lease.isHeld()).isFalse();
  * }
  * }</pre>

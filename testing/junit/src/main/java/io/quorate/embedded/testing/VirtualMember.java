@@ -8,7 +8,7 @@ import io.quorate.embedded.transport.Driving;
 import io.quorate.embedded.tree.TreeLimits;
 import io.quorate.embedded.zab.ZabConfig;
 import io.quorate.spi.BackendView;
-import io.quorate.spi.internal.EscapingLogger;
+import io.quorate.internal.EscapingLogger;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;

@@ -2,7 +2,7 @@ package io.quorate.embedded.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.SplittableRandom;
@@ -26,7 +26,7 @@ class DeadClientTest {
         return Duration.ofMillis(random.nextInt(from, to));
     }
 
-    /** Suspends the leader for less than the election time-out, and then lets it run briefly. */
+    /** Suspends the leader for less than the election timeout, and then lets it run briefly. */
     private void pauseLeader(VirtualEnsemble ensemble) {
         OptionalInt leader = ensemble.leader();
         if (leader.isPresent()) {

@@ -13,7 +13,7 @@ import io.quorate.Subscription;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.MemberStatus;
 import io.quorate.embedded.MemberStatus.Condition;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.spi.BackendView.Role;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;

@@ -6,11 +6,12 @@ import io.quorate.Quorate;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreaker.ManualOverride;
 import io.quorate.leader.LeaderLatch;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** Checks the log of a process from an operator's point of view. */
@@ -19,7 +20,7 @@ final class LoggedLinesTest {
     /** The log does not mention leases that their holders have released. */
     @Test
     void eachLossAndEachBreakerChangeIsLoggedOnce() throws IOException {
-        assertThat(logOf(Story.class, "io.quorate.internal."))
+        assertThat(logOf(Story.class, "io\\.quorate\\.(?!embedded)"))
                 .containsExactlyInAnyOrder(
                         "INFO Circuit breaker 'payments' is OPEN now, and was CLOSED; decided by CLUSTER, overridden:"
                                 + " maintenance",
@@ -39,7 +40,7 @@ final class LoggedLinesTest {
                 .anyMatch(line -> line.contains("embedded:?members=N"));
     }
 
-    /** Runs a program in a separate process, because this one has no log. Returns the lines of some loggers. */
+    /** Runs a program in a separate process, because this one has no log. Returns the lines of the loggers that match a pattern. */
     private static List<String> logOf(Class<?> program, String loggers) throws IOException {
         Process process = new ProcessBuilder(
                         ProcessHandle.current().info().command().orElse("java"),
@@ -55,7 +56,7 @@ final class LoggedLinesTest {
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(output).doesNotContain("Exception");
         return output.lines()
-                .filter(line -> line.contains(loggers))
+                .filter(Pattern.compile(loggers).asPredicate())
                 .map(line -> line.replaceAll(loggers + "\\S* - ", "").replaceAll("0x\\w+|\\d+", "N"))
                 .toList();
     }

@@ -17,7 +17,7 @@ class PlantedSourceBugsTest {
     private enum Bug {
         /** A leader that pauses repeatedly never ends a session. */
         PAUSES_ARE_NO_SILENCE("member/SessionExpiry.java", "deaf += since - deafNanos;", "deaf += since;"),
-        /** Reading the state of a session extends its time-out. */
+        /** Reading the state of a session extends its timeout. */
         LOOK_IS_A_SIGN_OF_LIFE(
                 "member/SessionExpiry.java",
                 "heard.lookAt = heard.at + heard.timeoutNanos;",

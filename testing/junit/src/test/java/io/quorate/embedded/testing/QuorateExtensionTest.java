@@ -10,7 +10,7 @@ import io.quorate.Quorate;
 import io.quorate.QuorateOptions;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.MemberStatus;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.Watch;
 import java.time.Duration;

@@ -7,7 +7,7 @@ import io.quorate.OutcomeUnknownException;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreaker.ManualOverride;
 import io.quorate.lock.DistributedSemaphore;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +15,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
 /**
- * A change that is not confirmed within the operation time-out may have happened, or may still happen. If it was
+ * A change that is not confirmed within the operation timeout may have happened, or may still happen. If it was
  * reported as failed, the caller could repeat it. A single operation that was not sent by then is withdrawn.
  */
 final class UnconfirmedChangeTest {

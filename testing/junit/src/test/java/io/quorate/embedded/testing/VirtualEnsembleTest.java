@@ -12,7 +12,7 @@ import io.quorate.Quorate;
 import io.quorate.TimeoutExceededException;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.lease.Lease.LossCause;
-import io.quorate.lock.LockLease;
+import io.quorate.lease.LockLease;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 /** The real members, sessions and recipes on one thread. Time passes only while this thread waits. */
 final class VirtualEnsembleTest {
 
-    /** The election time-out of members in virtual time. */
+    /** The election timeout of members in virtual time. */
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
     @Test
@@ -307,7 +307,7 @@ final class VirtualEnsembleTest {
 
     /** If the connection breaks, the batch that fills the gap must reach the listener despite the waiting changes. */
     @Test
-    void gapIsReportedAfterTheConnectionStatesOnABusyLane() {
+    void gapIsReportedAfterTheConnectionStatesOnABusyEventLoop() {
         try (VirtualEnsemble ensemble = VirtualEnsemble.start(3)) {
             VirtualClient app = ensemble.client("app");
             VirtualClient other = ensemble.client("other");
@@ -318,8 +318,8 @@ final class VirtualEnsembleTest {
             ensemble.clock().advance(Duration.ofSeconds(1));
             told.clear();
 
-            session.scheduler().execute(() -> {
-                // The lane is executing a task during all of this.
+            session.eventLoop().execute(() -> {
+                // The event loop is executing a task during all of this.
                 CompletableFuture<?> created = other.quorate()
                         .session()
                         .thenCompose(theirs -> theirs.commit(

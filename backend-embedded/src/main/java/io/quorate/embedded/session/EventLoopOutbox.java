@@ -1,0 +1,63 @@
+package io.quorate.embedded.session;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The results, watch batches and changes of state that the loop has for the event loop of one session, in their order.
+ *
+ * <p>The event loop gets them when there are many, or at the next round of the loop. Otherwise an event loop whose thread is faster than the loop
+ * would be woken for each of thousands of results. Confined to the loop.
+ */
+final class EventLoopOutbox {
+
+    static final int MANY = 256;
+
+    private final FrontEnd frontEnd;
+    private final ClosableEventLoop eventLoop;
+    private final Admission.Share share;
+    private final List<Runnable> tasks = new ArrayList<>();
+    private int released;
+    private long releasedBytes;
+
+    EventLoopOutbox(FrontEnd frontEnd, ClosableEventLoop eventLoop, Admission.Share share) {
+        this.frontEnd = frontEnd;
+        this.eventLoop = eventLoop;
+        this.share = share;
+    }
+
+    /** Hands a task over, soon. */
+    void offer(Runnable task) {
+        handOverSoon();
+        tasks.add(task);
+        if (tasks.size() == MANY) {
+            handOver();
+        }
+    }
+
+    /** Releases the admission of an operation before the tasks that are offered later run. */
+    void release(long bytes) {
+        handOverSoon();
+        released++;
+        releasedBytes += bytes;
+    }
+
+    private void handOverSoon() {
+        if (tasks.isEmpty() && released == 0) {
+            frontEnd.handOverSoon(this);
+        }
+    }
+
+    /** Hands everything over now. */
+    void handOver() {
+        if (released > 0) {
+            share.release(released, releasedBytes);
+            released = 0;
+            releasedBytes = 0;
+        }
+        if (!tasks.isEmpty()) {
+            eventLoop.offerAll(tasks);
+            tasks.clear();
+        }
+    }
+}

@@ -1,0 +1,361 @@
+package io.quorate.embedded.session;
+
+import io.quorate.Subscription;
+import io.quorate.embedded.member.EnsembleLoop;
+import io.quorate.spi.Ticker;
+import io.quorate.internal.EscapingLogger;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * An event loop whose tasks run on threads that wait for one of them, the <em>carriers</em>, or on {@link EventLoopThreads} if there are none.
+ *
+ * <p>At most one thread runs tasks at a time. When a task arrives and no thread runs any, the event loop looks for one: a carrier that has not
+ * parked yet will notice the task, a parked carrier is woken, and otherwise a thread of the process gets the event loop. A carrier that leaves
+ * does the same if tasks remain.
+ */
+final class SharedEventLoop implements ClosableEventLoop {
+
+    private static final Logger log = EscapingLogger.of(SharedEventLoop.class);
+
+    /** A thread that waits for an operation of the event loop. */
+    private static final class Carrier {
+        final Thread thread = Thread.currentThread();
+        volatile boolean parked;
+    }
+
+    private final String name;
+    private final EventLoopThreads threads;
+    private final EnsembleLoop loop;
+    private final Ticker ticker;
+    private final CountDownLatch ended = new CountDownLatch(1);
+    private final ReentrantLock lock = new ReentrantLock();
+
+    /** The threads of the carriers. */
+    private final Set<Thread> carriers = ConcurrentHashMap.newKeySet();
+
+    private volatile @Nullable Thread runner;
+
+    /** Whether there are no tasks, for those who look without the lock. */
+    private volatile boolean idle = true;
+
+    // Guarded by the lock.
+    private ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+    private ArrayDeque<Runnable> spare = new ArrayDeque<>();
+    private final List<Carrier> awake = new ArrayList<>();
+    private final ArrayDeque<Carrier> parked = new ArrayDeque<>();
+    private boolean dispatched;
+    private volatile boolean finishing;
+
+    SharedEventLoop(String name, EventLoopThreads threads) {
+        this.name = name;
+        this.threads = threads;
+        this.loop = threads.loop;
+        this.ticker = threads.timers.ticker;
+    }
+
+    @Override
+    public String name() {
+        return name;
+    }
+
+    @Override
+    public void join(long millis) throws InterruptedException {
+        boolean unused = ended.await(millis, TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public boolean inEventLoop() {
+        return runner == Thread.currentThread();
+    }
+
+    // ---- handing over
+
+    @Override
+    public boolean offer(Runnable task) {
+        return add(task, false);
+    }
+
+    @Override
+    public void offerAll(List<Runnable> several) {
+        lock.lock();
+        try {
+            if (!finishing) {
+                tasks.addAll(several);
+            }
+        } finally {
+            unlockAndWake();
+        }
+    }
+
+    @Override
+    public void finish(Runnable task) {
+        add(
+                () -> {
+                    try {
+                        task.run();
+                    } finally {
+                        ended.countDown();
+                    }
+                },
+                true);
+    }
+
+    private boolean add(Runnable task, boolean last) {
+        lock.lock();
+        try {
+            if (finishing) {
+                return false;
+            }
+            finishing = last;
+            tasks.add(task);
+            return true;
+        } finally {
+            unlockAndWake();
+        }
+    }
+
+    /** Releases the lock, and then wakes a thread for the tasks unless one will notice them. A woken thread takes the lock at once. */
+    private void unlockAndWake() {
+        Carrier carrier = null;
+        boolean dispatches = false;
+        try {
+            idle = tasks.isEmpty();
+            if (!idle && runner == null && awake.isEmpty()) {
+                carrier = parked.pollLast();
+                if (carrier != null) {
+                    awake.add(carrier);
+                    carrier.parked = false;
+                } else {
+                    dispatches = !dispatched;
+                    dispatched = true;
+                }
+            }
+        } finally {
+            lock.unlock();
+        }
+        if (carrier != null) {
+            LockSupport.unpark(carrier.thread);
+        } else if (dispatches) {
+            threads.dispatch(this);
+        }
+    }
+
+    @Override
+    public Subscription schedule(Runnable task, Duration delay) {
+        if (finishing) {
+            throw over();
+        }
+        return threads.timers.schedule(this::offer, task, delay);
+    }
+
+    // ---- running tasks
+
+    /** Runs what waits now, and has itself called again if more has come by then. Called by a thread of the process. */
+    void runWaiting() {
+        ArrayDeque<Runnable> batch;
+        lock.lock();
+        try {
+            dispatched = false;
+            if (runner != null || tasks.isEmpty()) {
+                return;
+            }
+            runner = Thread.currentThread();
+            batch = tasks;
+            tasks = spare;
+            idle = true;
+        } finally {
+            lock.unlock();
+        }
+        for (Runnable task = batch.poll(); task != null; task = batch.poll()) {
+            runSafely(task);
+        }
+        lock.lock();
+        try {
+            spare = batch;
+            runner = null;
+        } finally {
+            unlockAndWake();
+        }
+    }
+
+    /** Runs tasks until there are none or the operation is done; returns whether there was any. */
+    private boolean runUntil(CompletableFuture<?> operation) {
+        boolean any = false;
+        while (!operation.isDone() && runNext()) {
+            any = true;
+        }
+        return any;
+    }
+
+    /** Runs the next task unless there is none or another thread runs one; returns whether it did. */
+    private boolean runNext() {
+        if (!hasTasks()) {
+            return false;
+        }
+        Runnable task;
+        lock.lock();
+        try {
+            if (runner != null || tasks.isEmpty()) {
+                return false;
+            }
+            runner = Thread.currentThread();
+            task = tasks.remove();
+            idle = tasks.isEmpty();
+        } finally {
+            lock.unlock();
+        }
+        runSafely(task);
+        runner = null;
+        return true;
+    }
+
+    private boolean hasTasks() {
+        return runner == null && !idle;
+    }
+
+    private void runSafely(Runnable task) {
+        try {
+            task.run();
+        } catch (Throwable e) {
+            log.error("A task of {} threw; the event loop continues", name, e);
+        }
+    }
+
+    // ---- carriers
+
+    @Override
+    public boolean willHelp() {
+        Thread caller = Thread.currentThread();
+        boolean will = runner == caller || carriers.contains(caller);
+        if (will) {
+            loop.signal();
+        }
+        return will;
+    }
+
+    @Override
+    public <T extends @Nullable Object> CompletableFuture<T> runUntil(
+            Supplier<CompletableFuture<T>> operation, Duration atMost) {
+        if (inEventLoop()) {
+            return operation.get();
+        }
+        Carrier carrier = new Carrier();
+        try {
+            enter(carrier);
+            CompletableFuture<T> begun = operation.get();
+            carryUntil(begun, carrier, atMost);
+            return begun;
+        } finally {
+            // The thread runs the rest itself, because waking another one takes longer.
+            loop.help();
+            leave(carrier);
+        }
+    }
+
+    private void enter(Carrier carrier) {
+        carriers.add(carrier.thread);
+        lock.lock();
+        try {
+            awake.add(carrier);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void leave(Carrier carrier) {
+        carriers.remove(carrier.thread);
+        lock.lock();
+        try {
+            awake.remove(carrier);
+        } finally {
+            unlockAndWake();
+        }
+    }
+
+    private void carryUntil(CompletableFuture<?> operation, Carrier carrier, Duration atMost) {
+        OptionalLong limit = OptionalLong.empty();
+        boolean heard = false;
+        // Run the operation's first tasks, so that the loop finds their requests in its first round.
+        runUntil(operation);
+        while (!operation.isDone()) {
+            loop.help();
+            if (runUntil(operation)) {
+                continue;
+            }
+            if (atMost.isZero()) {
+                return;
+            }
+            if (operation.isDone() || hasTasks() || loop.needsHelp()) {
+                continue;
+            }
+            if (!heard) {
+                heard = true;
+                limit = atMost.toNanos() == Long.MAX_VALUE
+                        ? OptionalLong.empty()
+                        : OptionalLong.of(ticker.nanos() + atMost.toNanos());
+                operation.whenComplete((value, failure) -> LockSupport.unpark(carrier.thread));
+            }
+            if (!park(operation, carrier, limit)) {
+                return;
+            }
+        }
+    }
+
+    /** Parks until there may be something to do; returns false if the time is over or the thread is interrupted. */
+    private boolean park(CompletableFuture<?> operation, Carrier carrier, OptionalLong limit) {
+        lock.lock();
+        try {
+            if (runner == null && !tasks.isEmpty()) {
+                return true;
+            }
+            awake.remove(carrier);
+            carrier.parked = true;
+            parked.add(carrier);
+        } finally {
+            lock.unlock();
+        }
+        boolean goesOn = true;
+        while (goesOn && carrier.parked && !operation.isDone()) {
+            goesOn = parkUntil(limit) && !Thread.currentThread().isInterrupted();
+        }
+        if (!carrier.parked) {
+            // The thread that woke this one has added it to those that are awake.
+            return goesOn;
+        }
+        lock.lock();
+        try {
+            if (carrier.parked) {
+                carrier.parked = false;
+                parked.remove(carrier);
+                awake.add(carrier);
+            }
+        } finally {
+            lock.unlock();
+        }
+        return goesOn;
+    }
+
+    /** Parks once; returns whether time is left. A wait without a limit needs no clock and no timer of the operating system. */
+    private boolean parkUntil(OptionalLong limit) {
+        if (limit.isEmpty()) {
+            LockSupport.park(this);
+            return true;
+        }
+        LockSupport.parkNanos(this, limit.getAsLong() - ticker.nanos());
+        return limit.getAsLong() - ticker.nanos() > 0;
+    }
+}

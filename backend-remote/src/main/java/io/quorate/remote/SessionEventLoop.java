@@ -1,0 +1,149 @@
+package io.quorate.remote;
+
+import io.quorate.Subscription;
+import io.quorate.spi.EventLoop;
+import io.quorate.spi.Ticker;
+import io.quorate.internal.EscapingLogger;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** The event loop of one session: the single thread on which its operations, callbacks and timers run. */
+final class SessionEventLoop implements EventLoop {
+
+    private static final Logger log = EscapingLogger.of(SessionEventLoop.class);
+
+    /** The longest delay, 146 years. Instants that are further apart cannot be compared by their difference. */
+    private static final long LONGEST_DELAY_NANOS = Long.MAX_VALUE / 2;
+
+    private final Ticker ticker;
+    private final ScheduledThreadPoolExecutor executor;
+    private final Set<Timer> timers = ConcurrentHashMap.newKeySet();
+    private volatile @Nullable Thread thread;
+
+    SessionEventLoop(Ticker ticker) {
+        this.ticker = ticker;
+        executor = new ScheduledThreadPoolExecutor(1, this::newThread);
+        executor.setRemoveOnCancelPolicy(true);
+    }
+
+    private Thread newThread(Runnable task) {
+        Thread created = new Thread(task, "quorate-event loop");
+        created.setDaemon(true);
+        thread = created;
+        return created;
+    }
+
+    /** Names the thread after its session, once the session is known. */
+    void rename(String name) {
+        Thread current = thread;
+        if (current != null) {
+            current.setName(name);
+        }
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        executor.execute(guarded(task));
+    }
+
+    /** Runs a task on the event loop. Drops it if the event loop has ended, because it no longer concerns anything. */
+    void post(Runnable task) {
+        try {
+            execute(task);
+        } catch (RejectedExecutionException ended) {
+            log.trace("The event loop has ended; a late notification is dropped");
+        }
+    }
+
+    @Override
+    public Subscription schedule(Runnable task, Duration delay) {
+        if (delay.isNegative()) {
+            throw new IllegalArgumentException("the delay must not be negative, but is " + delay);
+        }
+        long nanos = Math.min(TimeUnit.NANOSECONDS.convert(delay), LONGEST_DELAY_NANOS);
+        Timer timer = new Timer(task, ticker.nanos() + nanos);
+        timer.arm();
+        return timer;
+    }
+
+    @Override
+    public boolean inEventLoop() {
+        return Thread.currentThread() == thread;
+    }
+
+    /** Cancels all timers and refuses further tasks. Tasks that were submitted before still run. */
+    void terminate() {
+        executor.shutdown();
+        timers.forEach(Timer::close);
+    }
+
+    /** Waits until the thread has ended, unless the caller is on it. */
+    void join(Duration timeout) throws InterruptedException {
+        Thread current = thread;
+        if (current != null && !inEventLoop()) {
+            current.join(Math.max(1, TimeUnit.MILLISECONDS.convert(timeout)));
+        }
+    }
+
+    private static Runnable guarded(Runnable task) {
+        return () -> {
+            try {
+                task.run();
+            } catch (Throwable e) {
+                log.error("A task of an event loop threw; the event loop continues", e);
+            }
+        };
+    }
+
+    /** A task that is due at an instant on the ticker, which may run slower than the executor's clock. */
+    private final class Timer implements Subscription, Runnable {
+
+        private final Runnable task;
+        private final long dueNanos;
+        private final AtomicBoolean open = new AtomicBoolean(true);
+        private volatile @Nullable Future<?> pending;
+
+        Timer(Runnable task, long dueNanos) {
+            this.task = guarded(task);
+            this.dueNanos = dueNanos;
+        }
+
+        void arm() {
+            timers.add(this);
+            pending = executor.schedule(this, Math.max(0, dueNanos - ticker.nanos()), TimeUnit.NANOSECONDS);
+            if (!open.get()) {
+                close();
+            }
+        }
+
+        @Override
+        public void run() {
+            if (dueNanos - ticker.nanos() > 0 && open.get() && !executor.isShutdown()) {
+                arm();
+                return;
+            }
+            timers.remove(this);
+            if (open.compareAndSet(true, false)) {
+                task.run();
+            }
+        }
+
+        @Override
+        public void close() {
+            open.set(false);
+            timers.remove(this);
+            Future<?> future = pending;
+            if (future != null) {
+                future.cancel(false);
+            }
+        }
+    }
+}

@@ -1,0 +1,222 @@
+package io.quorate.barrier;
+import io.quorate.Watcher;
+import io.quorate.recipe.RecipeKeys;
+import io.quorate.recipe.Projection;
+import io.quorate.Bytes;
+
+import static io.quorate.internal.Printable.printable;
+
+import io.quorate.Commit;
+import io.quorate.CommitFailedException.Reason;
+import io.quorate.Entry;
+import io.quorate.Key;
+import io.quorate.QuorateException;
+import io.quorate.TimeoutExceededException;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.Failures;
+import io.quorate.recipe.CachingWatcher;
+import io.quorate.spi.Listing;
+import io.quorate.spi.Read;
+import io.quorate.spi.Session;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+
+/** A latch that has an entry for each part that was counted down. */
+public final class EntryLatch implements DistributedLatch {
+
+    /** The number of times that a reset starts again because the key above the parts still has children. */
+    private static final int MAX_REFUSALS = 100;
+
+    private final RecipeContext context;
+    private final String name;
+    private final Key root;
+    private final int parts;
+
+    /**
+     * Creates the latch of the given name.
+     *
+     * @param root the key above the parts
+     * @throws IllegalArgumentException if the number of parts is out of its range
+     */
+    public EntryLatch(RecipeContext context, String name, Key root, int parts) {
+        if (parts < 1 || parts > MAX_PARTS) {
+            throw new IllegalArgumentException(printable(
+                    "the number of parts of latch '" + name + "' must be 1 to " + MAX_PARTS + ", but is " + parts));
+        }
+        this.context = context;
+        this.name = name;
+        this.root = root;
+        this.parts = parts;
+    }
+
+    @Override
+    public String name() {
+        return name;
+    }
+
+    // ---- counting down
+
+    @Override
+    public void countDown(String part) throws InterruptedException {
+        Commit counting = counting(part);
+        context.awaitChange("counting down '" + part + "' of " + this, "count it down again, because it counts once", () -> committing(counting));
+    }
+
+    @Override
+    public CompletableFuture<Void> countDownAsync(String part) {
+        return context.onCallbackExecutor(committing(counting(part)));
+    }
+
+    private Commit counting(String part) {
+        return Commit.builder().create(root.child(part), Bytes.utf8(context.ownerName())).build();
+    }
+
+    private CompletableFuture<Void> committing(Commit counting) {
+        return context.call(session -> session.commit(counting)).handle((done, failure) -> {
+            QuorateException cause = failure == null ? null : Failures.of(failure);
+            if (cause == null || Reason.KEY_EXISTS.isReasonOf(cause)) {
+                return null;
+            }
+            throw cause;
+        });
+    }
+
+    // ---- waiting
+
+    @Override
+    public void await(Duration atMost) throws InterruptedException {
+        context.ensureNotInEventLoop();
+        Watcher<SortedMap<Key, Entry>> watcher = watch();
+        try {
+            watcher.await(this::isOpen, atMost);
+        } catch (TimeoutExceededException e) {
+            if (!watcher.isConnected()) {
+                throw e;
+            }
+            int missing = missing(partsOf(watcher.current().keySet()));
+            throw new TimeoutExceededException(
+                    "waiting for " + this, atMost, missing + " of " + parts + " parts are missing");
+        } finally {
+            watcher.close();
+        }
+    }
+
+    @Override
+    public CompletableFuture<Void> awaitAsync() {
+        Watcher<SortedMap<Key, Entry>> watcher = watch();
+        CompletableFuture<Void> open = watcher.awaitAsync(this::isOpen).thenAccept(state -> {});
+        open.whenComplete((done, failure) -> watcher.close());
+        return open;
+    }
+
+    /** Watches from the latest state on: an older one may show a latch open that was reset since. */
+    private Watcher<SortedMap<Key, Entry>> watch() {
+        return CachingWatcher.startWithLatest(context, "latch", name, root, Projection.entries());
+    }
+
+    private boolean isOpen(SortedMap<Key, Entry> entries) {
+        return missing(partsOf(entries.keySet())) == 0;
+    }
+
+    // ---- reading
+
+    @Override
+    public int missing() throws InterruptedException {
+        return missing(countedParts());
+    }
+
+    @Override
+    public CompletableFuture<Integer> missingAsync() {
+        return context.onCallbackExecutor(reading().thenApply(this::missing));
+    }
+
+    private int missing(Collection<String> counted) {
+        return Math.max(0, parts - counted.size());
+    }
+
+    @Override
+    public SortedSet<String> countedParts() throws InterruptedException {
+        return context.await("reading the parts of " + this, this::reading);
+    }
+
+    @Override
+    public CompletableFuture<SortedSet<String>> countedPartsAsync() {
+        return context.onCallbackExecutor(reading());
+    }
+
+    private CompletableFuture<SortedSet<String>> reading() {
+        return context.call(session -> session.list(root, Listing.Content.KEYS, Read.LATEST))
+                .thenApply(listing -> partsOf(listing.keys()));
+    }
+
+    private SortedSet<String> partsOf(Collection<Key> keys) {
+        SortedSet<String> names = new TreeSet<>();
+        keys.stream().filter(key -> key.isChildOf(root)).forEach(key -> names.add(key.name()));
+        return Collections.unmodifiableSortedSet(names);
+    }
+
+    // ---- resetting
+
+    @Override
+    public void reset() throws InterruptedException {
+        context.awaitChange("resetting " + this, "read how many parts are missing before you try again", this::resetting);
+    }
+
+    @Override
+    public CompletableFuture<Void> resetAsync() {
+        return context.onCallbackExecutor(resetting());
+    }
+
+    private CompletableFuture<Void> resetting() {
+        return context.call(session -> reset(session, 0).thenCompose(done -> RecipeKeys.removeEmptyAbove(session, root)));
+    }
+
+    /**
+     * Deletes all parts and the key above them with one commit, which fails if there are other parts by then. Clients that use too many names can
+     * create more parts than fit into one commit; it takes several then.
+     *
+     * @param refusals the number of commits so far that found children which the listing did not show
+     */
+    private CompletableFuture<Void> reset(Session session, int refusals) {
+        return session.list(root, Listing.Content.KEYS, Read.LATEST).thenCompose(listing -> {
+            if (!listing.parentExists()) {
+                return CompletableFuture.completedFuture(null);
+            }
+            List<Key> counted = listing.keys();
+            Commit.Builder removal = Commit.builder();
+            counted.stream().limit(MAX_PARTS).forEach(removal::delete);
+            if (counted.size() <= MAX_PARTS) {
+                removal.delete(root);
+            }
+            return session.commit(removal.build())
+                    .thenCompose(done -> counted.size() > MAX_PARTS
+                            ? reset(session, 0)
+                            : CompletableFuture.<Void>completedFuture(null))
+                    .exceptionallyCompose(failure -> resetAgain(session, Failures.of(failure), refusals));
+        });
+    }
+
+    /**
+     * Tries again if other clients have removed or added parts in the meantime. Another program can create a node that
+     * no listing shows, so the attempts after an addition are limited.
+     */
+    private CompletableFuture<Void> resetAgain(Session session, QuorateException failure, int refusals) {
+        if (Reason.NO_SUCH_KEY.isReasonOf(failure)) {
+            return reset(session, refusals);
+        }
+        return Reason.HAS_CHILDREN.isReasonOf(failure) && refusals < MAX_REFUSALS
+                ? reset(session, refusals + 1)
+                : CompletableFuture.failedFuture(failure);
+    }
+
+    @Override
+    public String toString() {
+        return printable("latch '" + name + "'");
+    }
+}

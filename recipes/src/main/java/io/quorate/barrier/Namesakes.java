@@ -1,0 +1,96 @@
+package io.quorate.barrier;
+
+import io.quorate.Bytes;
+import io.quorate.Commit;
+import io.quorate.Entry;
+import io.quorate.Key;
+import io.quorate.SessionId;
+import io.quorate.lease.TicketNote;
+import io.quorate.spi.TicketName;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Keeps a process that restarts from counting twice while the ticket of its old session still exists.
+ *
+ * <p>Two tickets with the same owner name and different sessions may also belong to two living processes. So the earlier ticket is not removed.
+ * Its party is asked for a sign of life, and no round begins with it before it has answered or its session has ended. The label of a ticket
+ * contains hashes of the name and the session, so that a party without a namesake reads no values.
+ */
+final class Namesakes {
+
+    /** Another party adds this {@linkplain TicketNote note} to a ticket. Its party answers by removing the note. */
+    private static final String ASKED = "\0asked";
+
+    /** The default owner name, which says nothing about the instance and is the same in many containers. */
+    private static final Pattern DEFAULT_NAME = Pattern.compile("pid-\\d+");
+
+    private static final Pattern HASHES = Pattern.compile(".*n(\\p{XDigit}{5})(\\p{XDigit}{5})");
+
+    private Namesakes() {}
+
+    /** Returns the end of the label of a client's tickets, at most 11 characters. */
+    static String labelSuffix(Bytes ownerName, SessionId session) {
+        String name = ownerName.utf8();
+        return DEFAULT_NAME.matcher(name).matches() ? "" : "n" + hash(name.hashCode()) + hash(session.value());
+    }
+
+    private static String hash(long value) {
+        return HexFormat.of().toHexDigits(value * 0x9E3779B97F4A7C15L).substring(0, 5);
+    }
+
+    /** Returns whether two of the tickets may have the same owner name and different sessions. */
+    static boolean areAmong(List<Key> tickets) {
+        Map<String, String> sessions = new HashMap<>();
+        for (Key ticket : tickets) {
+            Matcher hashes = HASHES.matcher(
+                    TicketName.parse(ticket.name()).map(TicketName::label).orElse(""));
+            if (hashes.matches()
+                    && !sessions.computeIfAbsent(hashes.group(1), name -> hashes.group(2))
+                            .equals(hashes.group(2))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the candidates that have given no sign of life since one of the tickets has arrived under their name. */
+    static List<Entry> doubtful(List<Entry> candidates, List<Entry> tickets) {
+        if (!areAmong(tickets.stream().map(Entry::key).toList())) {
+            return List.of();
+        }
+        return candidates.stream()
+                .filter(earlier -> tickets.stream().anyMatch(later -> maySucceed(later, earlier)))
+                .toList();
+    }
+
+    private static boolean maySucceed(Entry later, Entry earlier) {
+        long lastSign = isAsked(earlier) ? earlier.createRevision() : earlier.modRevision();
+        return later.createRevision() > lastSign
+                && !Objects.equals(later.owner(), earlier.owner())
+                && owner(later).equals(owner(earlier));
+    }
+
+    private static String owner(Entry ticket) {
+        return TicketNote.of(ticket.value()).owner();
+    }
+
+    static boolean isAsked(Entry ticket) {
+        return ticket.optionalValue().map(Bytes::utf8).orElse("").endsWith(ASKED);
+    }
+
+    /** Returns the commit that asks parties for a sign of life; empty if all of them have been asked. */
+    static Optional<Commit> question(List<Entry> doubtful) {
+        List<Entry> unasked =
+                doubtful.stream().filter(ticket -> !isAsked(ticket)).toList();
+        Commit.Builder commit = Commit.builder();
+        unasked.forEach(ticket -> commit.update(ticket, Bytes.utf8(owner(ticket) + ASKED)));
+        return unasked.isEmpty() ? Optional.empty() : Optional.of(commit.build());
+    }
+}

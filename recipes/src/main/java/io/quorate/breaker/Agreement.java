@@ -1,0 +1,126 @@
+package io.quorate.breaker;
+
+import io.quorate.Bytes;
+import io.quorate.breaker.CircuitBreaker.ManualOverride;
+import io.quorate.recipe.Fields;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state that all instances of a breaker share: the value of its state entry.
+ *
+ * <p>Operators can read it with a tool of the backend. The first line contains the version. Instances never overwrite a value of another version.
+ *
+ * @param overrides the number of overrides so far, which identifies the present one
+ * @param override the override that holds, if there is one
+ * @param elapsed the part of the override's time that instances have counted, so that their successors continue from it
+ */
+record Agreement(Phase phase, long overrides, @Nullable ManualOverride override, Duration elapsed) {
+
+    /** The state before an instance has written one. */
+    static final Agreement INITIAL = new Agreement(Phase.INITIAL, 0, null);
+
+    private static final String HEADING = "quorate breaker 1";
+
+    /** Larger than any number that an instance writes, and safe from overflows. */
+    private static final long MAX_NUMBER = 1L << 62;
+
+    Agreement(Phase phase, long overrides, @Nullable ManualOverride override) {
+        this(phase, overrides, override, Duration.ZERO);
+    }
+
+    Agreement with(Phase next) {
+        return new Agreement(next, overrides, override, elapsed);
+    }
+
+    Agreement withElapsed(Duration counted) {
+        return new Agreement(phase, overrides, override, counted);
+    }
+
+    Agreement overriddenBy(ManualOverride next) {
+        return new Agreement(phase, overrides + 1, next);
+    }
+
+    Agreement withoutOverride() {
+        return new Agreement(phase, overrides, null);
+    }
+
+    Bytes encode() {
+        Fields fields = new Fields().put("state", phase.state().name()).put("epoch", phase.epoch());
+        if (phase instanceof Phase.Open open) {
+            fields.put("round", open.round());
+        } else if (phase instanceof Phase.HalfOpen half) {
+            fields.put("round", half.round()).put("passed", half.passed());
+        }
+        fields.put("overrides", overrides);
+        if (override != null) {
+            fields.put("override", override.mode().name())
+                    .put("timeToLiveMillis", override.timeToLive().toMillis())
+                    .put("reason", override.reason());
+        }
+        if (!elapsed.isZero()) {
+            fields.put("elapsedMillis", elapsed.toMillis());
+        }
+        return fields.format(HEADING);
+    }
+
+    /**
+     * Reads a value.
+     *
+     * @throws IllegalArgumentException if it is malformed or of another version
+     */
+    static Agreement decode(@Nullable Bytes value) {
+        if (value == null) {
+            // An entry without a value is only the parent of others.
+            return INITIAL;
+        }
+        Fields fields = Fields.parse(HEADING, value)
+                .orElseThrow(() -> new IllegalArgumentException("the value does not begin with " + HEADING));
+        ManualOverride override = override(fields);
+        long elapsedMillis = override == null || fields.find("elapsedMillis").isEmpty()
+                ? 0
+                : Math.min(
+                        number(fields, "elapsedMillis"), override.timeToLive().toMillis());
+        return new Agreement(phase(fields), number(fields, "overrides"), override, Duration.ofMillis(elapsedMillis));
+    }
+
+    private static Phase phase(Fields fields) {
+        long epoch = number(fields, "epoch");
+        return switch (text(fields, "state")) {
+            case "CLOSED" -> new Phase.Closed(epoch);
+            case "OPEN" -> new Phase.Open(epoch, round(fields));
+            case "HALF_OPEN" -> new Phase.HalfOpen(epoch, round(fields), number(fields, "passed"));
+            default -> throw new IllegalArgumentException("the state is unknown");
+        };
+    }
+
+    private static int round(Fields fields) {
+        long round = number(fields, "round");
+        if (round > Integer.MAX_VALUE) {
+            throw new IllegalArgumentException("round is too large");
+        }
+        return (int) round;
+    }
+
+    private static @Nullable ManualOverride override(Fields fields) {
+        if (fields.find("override").isEmpty()) {
+            return null;
+        }
+        return new ManualOverride(
+                ManualOverride.Mode.valueOf(text(fields, "override")),
+                text(fields, "reason"),
+                Duration.ofMillis(number(fields, "timeToLiveMillis")));
+    }
+
+    private static long number(Fields fields, String name) {
+        long number = Long.parseLong(text(fields, name));
+        if (number < 0 || number > MAX_NUMBER) {
+            throw new IllegalArgumentException(name + " is out of range");
+        }
+        return number;
+    }
+
+    private static String text(Fields fields, String name) {
+        return fields.find(name).orElseThrow(() -> new IllegalArgumentException(name + " is missing"));
+    }
+}

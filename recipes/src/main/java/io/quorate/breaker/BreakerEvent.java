@@ -1,0 +1,39 @@
+package io.quorate.breaker;
+import io.quorate.QuorateListener;
+import io.quorate.internal.Printable;
+
+/** An event of a circuit breaker. A {@link QuorateListener} receives it. Later releases may add events. */
+public sealed interface BreakerEvent extends QuorateListener.Event {
+
+    /** Returns the {@linkplain QuorateListener.Event#familyOf family} of the name. */
+    String family();
+
+    /**
+     * A circuit breaker has another state, as this instance sees it.
+     *
+     * @param epoch the number of the new state
+     * @param reason why it changed, for people
+     */
+    record Changed(String family, CircuitBreaker.State from, CircuitBreaker.State to, long epoch, String reason)
+            implements BreakerEvent {
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
+
+    /**
+     * The calls through a circuit breaker since the last such event. There is at most one event a second, and none without a call.
+     *
+     * @param succeeded calls that succeeded
+     * @param failed calls that failed
+     * @param slow calls that took too long; each of them succeeded or failed, too
+     * @param rejected calls that were not permitted
+     */
+    record Calls(String family, long succeeded, long failed, long slow, long rejected) implements BreakerEvent {
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
+}

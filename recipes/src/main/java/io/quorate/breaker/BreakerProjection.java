@@ -1,0 +1,37 @@
+package io.quorate.breaker;
+
+import io.quorate.Key;
+import io.quorate.recipe.Projection;
+import io.quorate.spi.WatchBatch;
+import java.util.List;
+import java.util.Optional;
+
+/** Computes what users see of a circuit breaker. That is nothing if this version does not understand its state. */
+public final class BreakerProjection implements Projection<BreakerSnapshot> {
+
+    private static final BreakerSnapshot NOTHING =
+            new BreakerSnapshot(CircuitBreaker.State.CLOSED, 0, Optional.empty(), List.of());
+
+    private final Key root;
+    private BreakerEntries entries;
+
+    /** Creates a projection of a breaker without entries. */
+    public BreakerProjection(Key root) {
+        this.root = root;
+        this.entries = new BreakerEntries(root);
+    }
+
+    @Override
+    public BreakerSnapshot empty() {
+        return NOTHING;
+    }
+
+    @Override
+    public BreakerSnapshot apply(WatchBatch batch) {
+        if (batch.initial()) {
+            entries = new BreakerEntries(root);
+        }
+        entries.apply(batch, 0);
+        return entries.snapshot().orElse(NOTHING);
+    }
+}

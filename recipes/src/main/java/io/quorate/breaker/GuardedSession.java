@@ -1,0 +1,115 @@
+package io.quorate.breaker;
+
+import io.quorate.Bytes;
+import io.quorate.Commit;
+import io.quorate.CommitResult;
+import io.quorate.Entry;
+import io.quorate.Key;
+import io.quorate.spi.ForwardingSession;
+import io.quorate.spi.Listing;
+import io.quorate.spi.Read;
+import io.quorate.spi.Session;
+import io.quorate.spi.Snapshot;
+import io.quorate.spi.Ticket;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Asks the circuit of the backend before it begins a new operation, and reports how each operation ends. */
+final class GuardedSession extends ForwardingSession {
+
+    private final BackendCircuit circuit;
+    private final QueuesWithTickets queues = new QueuesWithTickets();
+
+    GuardedSession(Session session, BackendCircuit circuit) {
+        super(session);
+        this.circuit = circuit;
+    }
+
+    // ---------------------------------------------------------------- refused while the circuit is open
+
+    @Override
+    public CompletableFuture<Optional<Entry>> get(Key key, Read mode) {
+        // A waiter reads its ticket to prove that it may proceed. Without an answer it would wait for ever.
+        boolean waits = key.parent().map(queues::include).orElse(false);
+        return waits ? passed(() -> session.get(key, mode)) : guarded(() -> session.get(key, mode));
+    }
+
+    @Override
+    public CompletableFuture<Listing> list(Key parent, Listing.Content content, Read mode) {
+        return queues.include(parent)
+                ? passed(() -> session.list(parent, content, mode))
+                : guarded(() -> session.list(parent, content, mode));
+    }
+
+    @Override
+    public CompletableFuture<Snapshot> snapshot(Key prefix) {
+        return guarded(() -> session.snapshot(prefix));
+    }
+
+    @Override
+    public CompletableFuture<CommitResult> commit(Commit commit) {
+        return guarded(() -> session.commit(commit));
+    }
+
+    @Override
+    public CompletableFuture<List<Ticket>> enqueueAll(
+            List<Key> keys, String label, @Nullable Bytes value, boolean listsAhead) {
+        return guarded(() -> {
+            CompletableFuture<List<Ticket>> tickets = session.enqueueAll(keys, label, value, listsAhead);
+            follow(keys, tickets);
+            return tickets;
+        });
+    }
+
+    /** Notes the queues before the answer arrives, because the caller may read them as soon as it has the ticket. */
+    private void follow(List<Key> keys, CompletableFuture<List<Ticket>> answer) {
+        keys.forEach(queue -> queues.add(queue, answer));
+        answer.whenComplete((tickets, failure) -> {
+            if (tickets != null) {
+                tickets.forEach(ticket -> queues.add(ticket.queue(), ticket.key()));
+            }
+            keys.forEach(queue -> queues.remove(queue, answer));
+        });
+    }
+
+    private <T> CompletableFuture<T> guarded(Supplier<CompletableFuture<T>> operation) {
+        CompletableFuture<T> result = observed(operation);
+        if (result != null) {
+            return result;
+        }
+        // A session that has ended explains that better than the guard.
+        return session.state().isTerminal() ? operation.get() : CompletableFuture.failedFuture(circuit.refusal());
+    }
+
+    /** Begins an operation and reports how it ends. Returns null, and begins nothing, if the circuit is not closed. */
+    private <T> @Nullable CompletableFuture<T> observed(Supplier<CompletableFuture<T>> operation) {
+        long begun = circuit.nanos();
+        OperationWindow.Bucket bucket = circuit.enter(begun);
+        if (bucket == null) {
+            return null;
+        }
+        // Returns the session's own future, because its completion by the caller cancels the operation.
+        // An operation that throws was never sent, and does not count.
+        CompletableFuture<T> result = operation.get();
+        bucket.begin();
+        result.whenComplete((value, failure) -> circuit.ended(bucket, begun, failure));
+        return result;
+    }
+
+    // ---------------------------------------------------------------- never refused
+
+    private <T> CompletableFuture<T> passed(Supplier<CompletableFuture<T>> operation) {
+        CompletableFuture<T> result = observed(operation);
+        return result == null ? operation.get() : result;
+    }
+
+    @Override
+    public CompletableFuture<Void> dequeue(Ticket ticket) {
+        CompletableFuture<Void> removed = passed(() -> session.dequeue(ticket));
+        removed.whenComplete((done, failure) -> queues.remove(ticket.queue(), ticket.key()));
+        return removed;
+    }
+}

@@ -1,0 +1,207 @@
+package io.quorate.client;
+import io.quorate.internal.Durations;
+import static java.util.Objects.requireNonNull;
+import io.quorate.spi.TicketName;
+import io.quorate.spi.Ticker;
+import java.util.function.Supplier;
+import io.quorate.Subscription;
+import io.quorate.spi.Session;
+import io.quorate.recipe.RecipeKeys;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.QuorateListener;
+import org.jspecify.annotations.Nullable;
+import java.util.Map;
+import io.quorate.Key;
+import io.quorate.InvalidKeyException;
+import java.util.function.Function;
+import java.util.concurrent.Executor;
+import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletableFuture;
+import io.quorate.recipe.CallbackExecutor;
+import io.quorate.Bytes;
+
+/** Gives recipes access to the parts of one client. Safe for use by many threads. */
+final class ClientContext implements RecipeContext {
+
+    /** The parts that the client's own context shares with those for parts of recipes. */
+    record Services(
+            SessionSource sessions,
+            Duration operationTimeout,
+            CallbackExecutor callbackExecutor,
+            Executor taskExecutor,
+            Delays delays) {}
+
+    private final Services services;
+    private final SessionSource sessions;
+    private final Events events;
+    private final CloseActions closeActions;
+
+    /** The client's own context; {@code null} if this is it. */
+    private final @Nullable ClientContext parent;
+
+    private final Map<Class<?>, Object> shared = new ConcurrentHashMap<>();
+
+    ClientContext(Services services, Events events, CloseActions closeActions) {
+        this(services, events, closeActions, null);
+    }
+
+    private ClientContext(Services services, Events events, CloseActions closeActions, @Nullable ClientContext parent) {
+        this.services = services;
+        this.sessions = services.sessions();
+        this.events = events;
+        this.closeActions = closeActions;
+        this.parent = parent;
+    }
+
+    SessionSource sessions() {
+        return sessions;
+    }
+
+    @Override
+    public String ownerName() {
+        return sessions.options().ownerName();
+    }
+
+    @Override
+    public Duration sessionTimeout() {
+        return sessions.options().timeout();
+    }
+
+    @Override
+    public Duration operationTimeout() {
+        return services.operationTimeout();
+    }
+
+    @Override
+    public Key key(Key root, String name, String longestPath) {
+        requireNonNull(name, "name");
+        ensureRoomForTickets(name, root + "/" + name + longestPath);
+        Key key = RecipeKeys.of(root, name);
+        ensureRoomForTickets(name, key + longestPath);
+        return key;
+    }
+
+    /** The caller sees neither the namespace above a queue nor the tickets below it, so the message names the name. */
+    private void ensureRoomForTickets(String name, String queue) {
+        Key namespace = sessions.options().namespace();
+        int depth = namespace.segments().size() + queue.split("/", -1).length;
+        int bytes = (namespace.isRoot() ? 0 : namespace.sizeInBytes())
+                + Bytes.utf8(queue).size()
+                + "/".length()
+                + TicketName.MAX_LENGTH;
+        if (depth > Key.MAX_DEPTH || bytes > Key.MAX_BYTES) {
+            throw new InvalidKeyException(
+                    name, "the name is too long, it leaves no room for the tickets of its queue", 0);
+        }
+    }
+
+    @Override
+    public CompletableFuture<Session> session() {
+        return sessions.current();
+    }
+
+    @Override
+    public @Nullable Session openSession() {
+        return sessions.openSession();
+    }
+
+    @Override
+    public <T> CompletableFuture<T> call(Function<Session, CompletableFuture<T>> operation) {
+        return sessions.call(operation);
+    }
+
+    @Override
+    public <T> T await(
+            Duration timeout, Supplier<CompletableFuture<T>> operation, Supplier<? extends RuntimeException> onTimeout)
+            throws InterruptedException {
+        requireNonNull(timeout, "timeout");
+        ensureNotInEventLoop();
+        return Await.within(timeout, sessions, operation, onTimeout);
+    }
+
+    @Override
+    public void ensureNotInEventLoop() {
+        if (sessions.inEventLoop()) {
+            throw new IllegalStateException(
+                    "a blocking call on the session's event loop would wait for itself; use the asynchronous form here");
+        }
+    }
+
+    @Override
+    public boolean mayBlock() {
+        return !sessions.inEventLoop() && !callbackExecutor().isCurrent();
+    }
+
+    @Override
+    public CallbackExecutor callbackExecutor() {
+        return services.callbackExecutor();
+    }
+
+    @Override
+    public Executor taskExecutor() {
+        return services.taskExecutor();
+    }
+
+    @Override
+    public Ticker ticker() {
+        return sessions.ticker();
+    }
+
+    @Override
+    public Subscription schedule(Duration delay, Runnable task) {
+        return services.delays().scheduleWithRetry(task, Durations.capped(delay));
+    }
+
+    @Override
+    public boolean hasListener() {
+        return events.isObserved();
+    }
+
+    @Override
+    public void emit(QuorateListener.Event event) {
+        events.emit(event);
+    }
+
+    @Override
+    public <T> T shared(Class<T> type, Function<RecipeContext, T> factory) {
+        if (parent != null) {
+            return parent.shared(type, factory);
+        }
+        Object known = shared.get(type);
+        return type.cast(known != null ? known : shared.computeIfAbsent(type, missing -> factory.apply(this)));
+    }
+
+    @Override
+    public RecipeContext forParts() {
+        return new ClientContext(services, Events.NONE, new CloseActions(), this);
+    }
+
+    @Override
+    public void ensureOpen() {
+        if (closeActions.hasBegun() || isClosed()) {
+            throw SessionSource.clientClosed();
+        }
+    }
+
+    @Override
+    public boolean isClosed() {
+        return sessions.isClosed();
+    }
+
+    @Override
+    public Subscription onClose(Supplier<? extends CompletableFuture<?>> action) {
+        return closeActions.add(action);
+    }
+
+    @Override
+    public Subscription onCloseLast(Supplier<? extends CompletableFuture<?>> action) {
+        return closeActions.addLast(action);
+    }
+
+    @Override
+    public void beforeSessionCloses(Consumer<Session> action) {
+        sessions.beforeClose(action);
+    }
+}

@@ -1,0 +1,151 @@
+package io.quorate.client;
+import io.quorate.Subscription;
+import io.quorate.spi.SessionOptions;
+import io.quorate.spi.Session;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.QuorateListener;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import io.quorate.recipe.Failures;
+import java.util.concurrent.Executor;
+import io.quorate.spi.EventLoop;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import io.quorate.recipe.CallbackExecutor;
+import io.quorate.spi.Backend;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** Creates the parts of a client, opens its first session, and closes everything in order. Safe for use by many threads. */
+public final class ClientLifecycle {
+
+    /**
+     * How a client behaves.
+     *
+     * @param callbackExecutor the user's executor; empty for the client's own threads
+     */
+    public record Settings(
+            SessionOptions session,
+            Duration operationTimeout,
+            Optional<Executor> callbackExecutor,
+            Optional<QuorateListener> listener) {}
+
+    private final SessionSource sessions;
+    private final RecipeContext context;
+    private final CloseActions closeActions = new CloseActions();
+    private final @Nullable Backend ownBackend;
+    private final CallbackThreads threads;
+    private final Delays delays;
+    private final AtomicReference<@Nullable CompletableFuture<Void>> closing = new AtomicReference<>();
+
+    /**
+     * Creates the parts of a client, without a session.
+     *
+     * @param ownsBackend whether the backend is closed with the client
+     * @throws IllegalArgumentException if the backend does not grant the session timeout
+     */
+    public ClientLifecycle(Backend backend, boolean ownsBackend, Settings settings) {
+        backend.capabilities().check(settings.session());
+        this.ownBackend = ownsBackend ? backend : null;
+        this.threads = new CallbackThreads(settings.session().ownerName(), this::scheduleWithoutThread);
+        Executor chosen = settings.callbackExecutor().orElse(threads.callbacks());
+        CallbackExecutor callbacks = new RetryingExecutor(chosen, this::scheduleWithoutThread);
+        Events events = settings.listener().map(listener -> Events.to(listener, callbacks)).orElse(Events.NONE);
+        // An event loop of the user's decides what time it is, as that of a simulation does.
+        EventLoop time = chosen instanceof EventLoop eventLoop ? eventLoop : null;
+        this.delays = time != null ? time::schedule : threads::schedule;
+        this.sessions = new SessionSource(backend, settings.session(), events, time);
+        Executor tasks = new RetryingExecutor(threads.workers(), this::scheduleWithoutThread);
+        this.context = new ClientContext(
+                new ClientContext.Services(sessions, settings.operationTimeout(), callbacks, tasks, delays),
+                events,
+                closeActions);
+    }
+
+    /** Prefers the session's timer, because that needs no thread which could be refused as well. */
+    private Subscription scheduleWithoutThread(Runnable task, Duration delay) {
+        Session session = sessions.openSession();
+        return session == null ? delays.schedule(task, delay) : SessionTimer.start(session, task, delay);
+    }
+
+    /** Returns the services for recipes. */
+    public RecipeContext context() {
+        return context;
+    }
+
+    /** Returns the sessions, for the requests of operators. */
+    public SessionSource sessions() {
+        return sessions;
+    }
+
+    /** Opens the first session, waits for it, and returns the client. Closes it if that fails. */
+    public <T> T open(T client) throws InterruptedException {
+        try {
+            CompletableFuture<T> opened = openAsync(client);
+            sessions.letTimePass(opened, Await.FOREVER);
+            return Await.forever(opened);
+        } catch (Throwable e) {
+            closeOwnBackend();
+            throw e;
+        }
+    }
+
+    /**
+     * Opens the first session. The future completes with the client. If it fails or the caller cancels it, the client
+     * is closed.
+     */
+    public <T> CompletableFuture<T> openAsync(T client) {
+        CompletableFuture<T> opened = new CompletableFuture<>();
+        opened.whenComplete((value, failure) -> {
+            if (failure != null) {
+                closeAsync();
+            }
+        });
+        sessions.current().whenComplete((session, failure) -> {
+            if (session == null) {
+                opened.completeExceptionally(Failures.of(failure));
+            } else if (!opened.complete(client)) {
+                closeAsync();
+            }
+        });
+        return opened;
+    }
+
+    /** Stops the recipes, then closes the session, and then ends the threads. Idempotent. The future never fails. */
+    public CompletableFuture<Void> closeAsync() {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        CompletableFuture<Void> earlier = closing.compareAndExchange(null, done);
+        if (earlier != null) {
+            return earlier.copy();
+        }
+        closeActions.run().thenCompose(ended -> sessions.close()).whenComplete((closed, failure) -> {
+            try {
+                threads.shutdown();
+                closeOwnBackend();
+            } finally {
+                done.complete(null);
+            }
+        });
+        return done.copy();
+    }
+
+    /** Closes as {@link #closeAsync()} does and waits for that, unless it would wait for the calling thread. */
+    public void close() {
+        boolean mayWait = context.mayBlock() && !threads.isCurrent();
+        long begun = sessions.ticker().nanos();
+        CompletableFuture<Void> done = closeAsync();
+        if (!mayWait) {
+            return;
+        }
+        sessions.letTimePass(done, Await.FOREVER);
+        done.join();
+        sessions.join();
+        threads.awaitEnd(context.operationTimeout().minusNanos(sessions.ticker().nanos() - begun));
+        closeOwnBackend();
+    }
+
+    private void closeOwnBackend() {
+        if (ownBackend != null) {
+            ownBackend.close();
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package io.quorate.client;
+import static java.util.Objects.requireNonNull;
+import java.util.function.Supplier;
+import io.quorate.Subscription;
+import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
+import io.quorate.recipe.RecipeContext;
+import org.slf4j.Logger;
+import java.util.List;
+import java.util.LinkedHashSet;
+import io.quorate.internal.EscapingLogger;
+import java.util.concurrent.CompletableFuture;
+
+/** The actions that stop the recipes of a client before its session closes. Safe for use by many threads. */
+final class CloseActions {
+
+    private static final Logger log = EscapingLogger.of(CloseActions.class);
+
+    private final Step first = new Step();
+    private final Step last = new Step();
+
+    /** See {@link RecipeContext#onClose}. */
+    Subscription add(Supplier<? extends CompletableFuture<?>> action) {
+        return first.add(action);
+    }
+
+    /** See {@link RecipeContext#onCloseLast}. */
+    Subscription addLast(Supplier<? extends CompletableFuture<?>> action) {
+        return last.add(action);
+    }
+
+    /** Runs all actions. The future completes when they have ended, and never fails. */
+    CompletableFuture<Void> run() {
+        return first.run().thenCompose(done -> last.run());
+    }
+
+    boolean hasBegun() {
+        return first.hasBegun;
+    }
+
+    /** Actions that run at the same time. */
+    private static final class Step {
+
+        private final ReentrantLock lock = new ReentrantLock();
+        private final Set<Supplier<? extends CompletableFuture<?>>> actions = new LinkedHashSet<>();
+        private volatile boolean hasBegun;
+
+        Subscription add(Supplier<? extends CompletableFuture<?>> action) {
+            requireNonNull(action, "action");
+            if (!locked(() -> !hasBegun && actions.add(action)) && hasBegun) {
+                var unused = begin(action);
+            }
+            return () -> locked(() -> actions.remove(action));
+        }
+
+        CompletableFuture<Void> run() {
+            List<Supplier<? extends CompletableFuture<?>>> all = locked(() -> {
+                hasBegun = true;
+                return List.copyOf(actions);
+            });
+            return CompletableFuture.allOf(all.stream().map(Step::begin).toArray(CompletableFuture<?>[]::new))
+                    .exceptionally(failure -> null);
+        }
+
+        private static CompletableFuture<?> begin(Supplier<? extends CompletableFuture<?>> action) {
+            try {
+                return action.get();
+            } catch (Throwable e) {
+                log.error("A recipe threw while its client was closing", e);
+                return CompletableFuture.completedFuture(null);
+            }
+        }
+
+        private <T> T locked(Supplier<T> action) {
+            lock.lock();
+            try {
+                return action.get();
+            } finally {
+                lock.unlock();
+            }
+        }
+    }
+}

@@ -1,0 +1,200 @@
+package io.quorate.client;
+import io.quorate.recipe.CallbackExecutor;
+
+import io.quorate.BackendUnavailableException;
+import io.quorate.internal.EscapingLogger;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Runs a client's callbacks on its own threads or on the user's executor.
+ *
+ * <p>A refused task is a delay: {@link #execute} keeps a task that the executor does not take, be it because a pool is full or because the process can start no
+ * more threads, and hands it over again until the executor takes it or the client is closed. State machines can therefore rely on each task.
+ *
+ * <p>It also knows which threads run its callbacks: a callback that waits may wait for what only the next callback does.
+ */
+final class RetryingExecutor implements CallbackExecutor {
+
+    /** How long to wait before a refused task is handed over again. */
+    static final Duration PAUSE = Duration.ofMillis(100);
+
+    /** How many refused tasks are kept; callers have to keep what goes beyond. */
+    static final int MAX_REFUSED = 4096;
+
+    private static final Logger log = EscapingLogger.of(RetryingExecutor.class);
+
+    private final Executor executor;
+    private final Delays delays;
+
+    /** The threads that run a callback at the moment. */
+    private final Set<Thread> running = ConcurrentHashMap.newKeySet();
+
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Queue<Callback> refused = new ArrayDeque<>();
+    private boolean retrying;
+
+    /**
+     * Creates it on top of the executor that runs the tasks.
+     *
+     * @param delays waits before a refused task is handed over again
+     */
+    RetryingExecutor(Executor executor, Delays delays) {
+        this.executor = executor;
+        this.delays = delays;
+    }
+
+    /**
+     * Runs a task, later if the executor refuses it now.
+     *
+     * @throws RejectedExecutionException if the task cannot be kept either, because too many wait already or no thread can be had to wait
+     */
+    @Override
+    public void execute(Runnable task) {
+        Callback callback = new Callback(task);
+        Throwable refusal = handOver(callback);
+        if (refusal != null) {
+            keep(callback, refusal);
+        }
+    }
+
+    @Override
+    public void executeNow(Runnable task) {
+        Throwable refusal = handOver(new Callback(task));
+        if (refusal != null) {
+            throw new RejectedExecutionException("the callback executor refused a task: " + refusal, refusal);
+        }
+    }
+
+    @Override
+    public boolean isCurrent() {
+        return running.contains(Thread.currentThread());
+    }
+
+    /** Returns with what the executor refused the callback, or {@code null} if it took it. */
+    private @Nullable Throwable handOver(Callback callback) {
+        try {
+            executor.execute(callback);
+            return null;
+        } catch (Throwable e) {
+            if (callback.begun.get()) {
+                log.error("The callback executor threw once a callback had begun", e);
+                return null;
+            }
+            return e;
+        }
+    }
+
+    private void keep(Callback callback, Throwable refusal) {
+        boolean first;
+        lock.lock();
+        try {
+            if (refused.size() == MAX_REFUSED) {
+                throw new RejectedExecutionException("too many callbacks wait for the callback executor", refusal);
+            }
+            refused.add(callback);
+            first = !retrying;
+            retrying = true;
+        } finally {
+            lock.unlock();
+        }
+        if (first) {
+            log.warn(
+                    "The callback executor refused a task; callbacks are delayed until it takes them."
+                            + " Close the client before its executor",
+                    refusal);
+            if (!retryLater()) {
+                taken(callback);
+                throw new RejectedExecutionException("neither a callback nor a timer could be started", refusal);
+            }
+        }
+    }
+
+    /** Returns whether a timer could be started; if not, the next refusal tries again. */
+    private boolean retryLater() {
+        try {
+            delays.schedule(this::retry, PAUSE);
+            return true;
+        } catch (Throwable e) {
+            log.error("No timer could be started for callbacks that were refused", e);
+            lock.lock();
+            try {
+                retrying = false;
+                return false;
+            } finally {
+                lock.unlock();
+            }
+        }
+    }
+
+    /** Hands over what was refused, first come first, up to the first callback that is refused again. */
+    private void retry() {
+        for (Callback next = next(); next != null; next = next()) {
+            if (handOver(next) != null) {
+                boolean unused = retryLater();
+                return;
+            }
+            taken(next);
+        }
+    }
+
+    /** Returns the first refused callback; if there is none, the retries end. */
+    private @Nullable Callback next() {
+        lock.lock();
+        try {
+            Callback next = refused.peek();
+            retrying = next != null;
+            return next;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void taken(Callback callback) {
+        lock.lock();
+        try {
+            refused.remove(callback);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** A task that runs once, though an executor may both take and refuse it. */
+    private final class Callback implements Runnable {
+
+        private final Runnable task;
+        private final AtomicBoolean begun = new AtomicBoolean();
+
+        Callback(Runnable task) {
+            this.task = task;
+        }
+
+        @Override
+        public void run() {
+            if (!begun.compareAndSet(false, true)) {
+                return;
+            }
+            // An executor may run a task in the call, and so one callback within another.
+            boolean outermost = running.add(Thread.currentThread());
+            try {
+                task.run();
+            } catch (Throwable e) {
+                log.error("A task of the client threw", e);
+            } finally {
+                if (outermost) {
+                    running.remove(Thread.currentThread());
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,291 @@
+package io.quorate.client;
+import static java.util.Objects.requireNonNull;
+import io.quorate.spi.SessionState;
+import java.util.concurrent.RejectedExecutionException;
+import io.quorate.recipe.RecipeContext;
+import org.slf4j.Logger;
+import io.quorate.internal.EscapingLogger;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import io.quorate.recipe.Failures;
+
+import io.quorate.Key;
+import io.quorate.QuorateException;
+import io.quorate.SessionClosedException;
+import io.quorate.SessionExpiredException;
+import io.quorate.SessionId;
+import io.quorate.spi.Backend;
+import io.quorate.spi.BackendView;
+import io.quorate.spi.OpenSession;
+import io.quorate.spi.EventLoop;
+import io.quorate.spi.Session;
+import io.quorate.spi.SessionOptions;
+import io.quorate.spi.Ticker;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The session of one client: the open one, or a new one after that has ended.
+ *
+ * <p>A session is never replaced silently: what was held under the old one is lost, and only an operation that begins afterwards asks for a
+ * new one. Safe for use by many threads.
+ */
+public final class SessionSource {
+
+    private static final Logger log = EscapingLogger.of(SessionSource.class);
+
+    private final Backend backend;
+    private final SessionOptions options;
+    private final Events events;
+    private final @Nullable EventLoop time;
+    private final Ticker ticker;
+    private final AtomicReference<@Nullable OpeningSession> latest = new AtomicReference<>();
+    private final List<Consumer<Session>> beforeClose = new CopyOnWriteArrayList<>();
+    private volatile boolean closed;
+
+    /**
+     * Creates it; nothing is opened before {@link #current()}.
+     *
+     * @param time the user's scheduler, if it controls the time, as in a simulation. It lets the time pass while a caller waits;
+     *     {@code null} if there is none
+     */
+    SessionSource(Backend backend, SessionOptions options, Events events, @Nullable EventLoop time) {
+        this.backend = backend;
+        this.options = options;
+        this.events = events;
+        this.time = time;
+        this.ticker = time == null ? Ticker.system() : time.ticker();
+    }
+
+    /**
+     * Returns the open session, or opens one. The future completes on the session's event loop if the session was not open; callers that wait for the same
+     * session receive it in the order of their calls.
+     */
+    CompletableFuture<Session> current() {
+        while (true) {
+            if (closed) {
+                return CompletableFuture.failedFuture(clientClosed());
+            }
+            OpeningSession known = latest.get();
+            if (known != null && known.isUsable()) {
+                return known.whenThere();
+            }
+            OpeningSession opening = new OpeningSession();
+            CompletableFuture<Session> first = opening.whenThere();
+            if (latest.compareAndSet(known, opening)) {
+                open(opening);
+                return first;
+            }
+        }
+    }
+
+    /**
+     * Makes a call on the open session. If that session turns out to have expired before the call had an effect, the call is made on the
+     * next one. Completing the returned future by other means cancels the call.
+     */
+    <T> CompletableFuture<T> call(Function<Session, CompletableFuture<T>> operation) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        call(operation, result);
+        return result;
+    }
+
+    private <T> void call(Function<Session, CompletableFuture<T>> operation, CompletableFuture<T> result) {
+        current().whenComplete((session, unavailable) -> {
+            if (session == null) {
+                result.completeExceptionally(Failures.of(unavailable));
+                return;
+            }
+            CompletableFuture<T> answer;
+            try {
+                answer = operation.apply(session);
+            } catch (Throwable e) {
+                result.completeExceptionally(e);
+                return;
+            }
+            result.whenComplete((value, failure) -> {
+                if (failure != null) {
+                    answer.cancel(false);
+                }
+            });
+            answer.whenComplete((value, failure) -> {
+                if (failure == null) {
+                    result.complete(value);
+                } else if (Failures.of(failure) instanceof SessionExpiredException && !result.isDone()) {
+                    call(operation, result);
+                } else {
+                    result.completeExceptionally(explained(Failures.of(failure)));
+                }
+            });
+        });
+    }
+
+    /** Returns the failure as a user should see it, who knows the client but not its session. */
+    private QuorateException explained(QuorateException failure) {
+        return closed && failure instanceof SessionClosedException ? clientClosed() : failure;
+    }
+
+    static SessionClosedException clientClosed() {
+        return new SessionClosedException("this client is closed; open another");
+    }
+
+    /** Begins an operation that the caller will wait for, which carries the event loop of the open session, if there is one. */
+    <T> CompletableFuture<T> runUntil(Supplier<CompletableFuture<T>> operation, Duration atMost) {
+        EventLoop own = time;
+        if (own != null) {
+            return own.runUntil(operation, atMost);
+        }
+        Session session = latestSession();
+        return session == null ? operation.get() : session.eventLoop().runUntil(operation, atMost);
+    }
+
+    /** Lets the time pass until something is done, if a scheduler of the user's decides what time it is; does nothing otherwise. */
+    <T extends @Nullable Object> void letTimePass(CompletableFuture<T> until, Duration atMost) {
+        EventLoop own = time;
+        if (own != null) {
+            CompletableFuture<T> unused = own.runUntil(() -> until, atMost);
+        }
+    }
+
+    /** Returns what is measured with while there is no session, and what waits are measured with. */
+    Ticker ticker() {
+        return ticker;
+    }
+
+    /** Returns the open session, or {@code null} if there is none at the moment. */
+    @Nullable Session openSession() {
+        Session session = latestSession();
+        return session == null || session.state().isTerminal() ? null : session;
+    }
+
+    /** Returns the latest session, whether it has ended or not, or {@code null} if it is not there yet or could not be opened. */
+    private @Nullable Session latestSession() {
+        OpeningSession known = latest.get();
+        return known == null ? null : known.ifThere();
+    }
+
+    /** Returns the options that sessions are opened with. */
+    SessionOptions options() {
+        return options;
+    }
+
+    /** Returns whether the caller runs on the event loop of the open session, where it must not wait. */
+    boolean inEventLoop() {
+        Session session = latestSession();
+        return session != null && session.eventLoop().inEventLoop();
+    }
+
+    /** Describes the backend. */
+    public CompletableFuture<BackendView> describe() {
+        return backend.describe();
+    }
+
+    /** Lists the open sessions of all clients. It reads all entries. */
+    public CompletableFuture<List<OpenSession>> allSessions() {
+        // The snapshot waits until the backend can answer, which then knows its sessions.
+        return call(session -> session.snapshot(Key.ROOT)
+                .thenCompose(snapshot -> backend.sessions().thenApply(known -> SessionListing.of(known, snapshot))));
+    }
+
+    /** Ends the session of any client. */
+    public CompletableFuture<Void> endSession(SessionId session) {
+        return current().thenCompose(open -> backend.endSession(session));
+    }
+
+    /** Returns whether {@link #close()} was called. A backend that is closed opens no session either, but may not be the client's. */
+    boolean isClosed() {
+        return closed;
+    }
+
+    /** Closes the open session and opens no other. Completes when the session is closed. */
+    CompletableFuture<Void> close() {
+        closed = true;
+        OpeningSession known = latest.get();
+        if (known == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return known.whenThere()
+                .handle((session, failure) -> session)
+                .thenCompose(session -> session == null ? CompletableFuture.<Void>completedFuture(null) : close(session));
+    }
+
+    /** Ends the leases before the session, because the backend grants them to others before its answer arrives here. */
+    private CompletableFuture<Void> close(Session session) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        try {
+            session.eventLoop().execute(() -> {
+                try {
+                    beforeClose.forEach(action -> action.accept(session));
+                } finally {
+                    session.closeAsync().whenComplete((result, failure) -> done.complete(null));
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            // The session has ended already.
+            return session.closeAsync();
+        }
+        return done;
+    }
+
+    /** See {@link RecipeContext#beforeSessionCloses}. */
+    void beforeClose(Consumer<Session> action) {
+        beforeClose.add(requireNonNull(action, "action"));
+    }
+
+    private static void warnIfExpired(Session session, SessionState state) {
+        if (state == SessionState.EXPIRED) {
+            log.warn(
+                    "Session {} has expired: what it held is lost, and the next operation opens a new session",
+                    session.id());
+        }
+    }
+
+    /** Waits for the threads of the session that {@link #close()} has closed. */
+    void join() {
+        Session session = latestSession();
+        if (session != null) {
+            session.close();
+        }
+    }
+
+    private void open(OpeningSession opening) {
+        CompletableFuture<Session> request;
+        try {
+            request = backend.open(options);
+        } catch (IllegalStateException e) {
+            // Only the backend knows what is wrong: it may be closed, or belong to another thread.
+            opening.failed(new SessionClosedException(
+                    "no session can be opened on the backend of this client: " + e.getMessage(), e));
+            return;
+        } catch (Throwable e) {
+            opening.failed(e);
+            return;
+        }
+        request.whenComplete((opened, failure) -> {
+            if (opened == null) {
+                opening.failed(Failures.of(failure));
+                return;
+            }
+            try {
+                begin(opening, opened);
+            } catch (Throwable e) {
+                opening.failed(e);
+                opened.closeAsync();
+            }
+        });
+    }
+
+    private void begin(OpeningSession opening, Session opened) {
+        Session session = events.isObserved() ? ObservedSession.of(opened, events) : opened;
+        session.onState(state -> warnIfExpired(session, state));
+        opening.opened(session);
+        if (closed) {
+            // The client was closed while this was under way, perhaps too early for close() to see it.
+            close(session);
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package io.quorate.config;
+
+import io.quorate.Key;
+import io.quorate.recipe.RecipeKeys;
+
+/**
+ * The keys of a configuration in the backend.
+ *
+ * @param root the subtree that watchers read
+ * @param history one entry for each publication that is kept
+ * @param archive the contents of publications that do not fit into one entry
+ * @param staging one session-owned entry for each large publish in progress
+ * @param status one session-owned entry for each watcher
+ */
+public record ConfigKeys(Key root, Key history, Key archive, Key staging, Key status) {
+
+    /** Where the current configurations are. */
+    public static final Key CONFIGURATIONS = Key.of("/config");
+
+    /** Where the instances of all configurations publish what they run. */
+    public static final Key STATUSES = Key.of("/config-status");
+
+    /**
+     * Returns the keys of the configuration of a name.
+     *
+     * @throws io.quorate.InvalidKeyException if the name breaks the grammar of keys
+     */
+    public static ConfigKeys of(String name) {
+        return new ConfigKeys(
+                RecipeKeys.of(CONFIGURATIONS, name),
+                RecipeKeys.of(Key.of("/config-history"), name),
+                RecipeKeys.of(Key.of("/config-archive"), name),
+                RecipeKeys.of(Key.of("/config-staging"), name),
+                RecipeKeys.of(STATUSES, name));
+    }
+}

@@ -1,0 +1,112 @@
+package io.quorate.config;
+
+import io.quorate.Bytes;
+import io.quorate.Entry;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The record of one publish in the history. The publishing commit creates its entry, so both have the same revision.
+ *
+ * @param number the number of the publish
+ * @param content the whole configuration in the {@link ContentForm}; empty if it is too large and therefore in the archive
+ */
+record PublicationRecord(long number, String author, String comment, Optional<byte[]> content) {
+
+    private static final String HEADING = "quorate publication 1";
+
+    /** Separates the number from the session in the name of a record whose content is archived. */
+    private static final String ARCHIVED = "-";
+
+    private static final Pattern NAME = Pattern.compile("(\\d{12,18})(?:-.+)?");
+
+    /** Returns the name of the record of a publish in one commit. Names sort by number. */
+    static String nameOf(long number) {
+        return String.format(Locale.ROOT, "%012d", number);
+    }
+
+    /**
+     * Returns the name of a large publish, for its record, archive and slot. The name ends with the revision of the publish's entry in the staging
+     * area, or another unique text.
+     */
+    static String nameOf(long number, String unique) {
+        return nameOf(number) + ARCHIVED + unique;
+    }
+
+    /** Returns the number in a name, or -1 if the name is not that of a record. */
+    static long numberOf(String name) {
+        Matcher matcher = NAME.matcher(name);
+        return matcher.matches() ? Long.parseLong(matcher.group(1)) : -1;
+    }
+
+    /** Returns the unique part of the name of a large publish; empty for another name. */
+    static String uniqueOf(String name) {
+        int end = name.indexOf(ARCHIVED);
+        return end < 0 ? "" : name.substring(end + 1);
+    }
+
+    static boolean isArchived(String name) {
+        return name.contains(ARCHIVED);
+    }
+
+    Bytes format() {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (DataOutputStream out = new DataOutputStream(bytes)) {
+            out.writeUTF(HEADING);
+            out.writeLong(number);
+            out.writeUTF(author);
+            out.writeUTF(comment);
+            out.writeBoolean(content.isPresent());
+            if (content.isPresent()) {
+                out.write(content.get());
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("memory does not fail", e);
+        }
+        return Bytes.of(bytes.toByteArray());
+    }
+
+    /** Reads a record; empty if the value has another format. */
+    static Optional<PublicationRecord> parse(Bytes value) {
+        try {
+            DataInputStream in = new DataInputStream(new ByteArrayInputStream(value.toByteArray()));
+            if (!in.readUTF().equals(HEADING)) {
+                return Optional.empty();
+            }
+            return Optional.of(new PublicationRecord(
+                    in.readLong(),
+                    in.readUTF(),
+                    in.readUTF(),
+                    in.readBoolean() ? Optional.of(in.readAllBytes()) : Optional.empty()));
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the publication for users. */
+    ConfigPublisher.Publication publication(Entry entry) {
+        return new ConfigPublisher.Publication(entry.createRevision(), number, author, comment, entry.createdAt());
+    }
+
+    /**
+     * Decodes the configuration of a record.
+     *
+     * @throws InvalidConfigException if it is damaged
+     */
+    static ConfigEntries decode(byte[] content) {
+        try {
+            return ContentForm.read(content);
+        } catch (IOException e) {
+            throw new InvalidConfigException(
+                    "the record of this publication is damaged: " + e.getMessage() + "; choose another revision");
+        }
+    }
+}

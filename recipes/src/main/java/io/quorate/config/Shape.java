@@ -1,0 +1,234 @@
+package io.quorate.config;
+import io.quorate.internal.KeySpelling;
+
+import java.lang.reflect.Constructor;
+import java.lang.reflect.InvocationTargetException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Decodes one type of component from the entries. */
+sealed interface Shape {
+
+    /**
+     * Reads a value.
+     *
+     * @param node the entries at the path, or null if there are none
+     * @param problems receives everything that is wrong
+     * @return the value, or null after a problem
+     */
+    @Nullable
+    Object read(@Nullable KeyTree node, String path, List<String> problems);
+
+    /** Returns the name of the type for messages. */
+    String description();
+
+    /** Returns the main spelling of a path below this component. */
+    default String canonical(String path) {
+        return path;
+    }
+
+    /** Returns the main spelling of a path that begins with any name, followed by the path of an element. */
+    private static String canonicalBelowAnyName(String path, Shape element) {
+        int slash = path.indexOf('/');
+        return slash < 0 ? path : path.substring(0, slash + 1) + element.canonical(path.substring(slash + 1));
+    }
+
+    /** One text. A message never repeats it, because any value may contain a secret. */
+    record Scalar(String description, Parser parser) implements Shape {
+
+        /** Parses a text, and throws an exception if it is invalid. */
+        interface Parser {
+            Object parse(String text);
+        }
+
+        @Override
+        public @Nullable Object read(@Nullable KeyTree node, String path, List<String> problems) {
+            String text = node == null ? null : node.take();
+            if (text == null) {
+                problems.add(path + ": missing; it must be " + description);
+                return null;
+            }
+            return parse(text, path, problems);
+        }
+
+        @Nullable
+        Object parse(String text, String path, List<String> problems) {
+            try {
+                return parser.parse(text);
+            } catch (RuntimeException e) {
+                problems.add(path + ": the value is not " + description);
+                return null;
+            }
+        }
+    }
+
+    /** A component that may be missing. */
+    record OptionalOf(Shape element) implements Shape {
+        @Override
+        public @Nullable Object read(@Nullable KeyTree node, String path, List<String> problems) {
+            return node == null ? Optional.empty() : Optional.ofNullable(element.read(node, path, problems));
+        }
+
+        @Override
+        public String description() {
+            return element.description();
+        }
+
+        @Override
+        public String canonical(String path) {
+            return element.canonical(path);
+        }
+    }
+
+    /** A list: one text with commas between the elements, or one element below each number. */
+    record ListOf(Shape element) implements Shape {
+
+        private static final Pattern COMMA = Pattern.compile("\\s*,\\s*");
+
+        @Override
+        public @Nullable Object read(@Nullable KeyTree node, String path, List<String> problems) {
+            if (node == null) {
+                return List.of();
+            }
+            if (node.hasText() && element instanceof Scalar scalar) {
+                return separated(scalar, node, path, problems);
+            }
+            int before = problems.size();
+            List<@Nullable Object> elements = new ArrayList<>();
+            for (int i = 0; i < node.children().size(); i++) {
+                KeyTree child = node.child(Integer.toString(i));
+                if (child == null) {
+                    problems.add(KeyTree.join(path, Integer.toString(i)) + ": missing; elements are counted from 0");
+                    break;
+                }
+                elements.add(element.read(child, KeyTree.join(path, Integer.toString(i)), problems));
+            }
+            return problems.size() > before ? null : List.copyOf(elements);
+        }
+
+        private static @Nullable Object separated(Scalar scalar, KeyTree node, String path, List<String> problems) {
+            String text = node.take();
+            if (text == null || text.isBlank()) {
+                return List.of();
+            }
+            int before = problems.size();
+            List<@Nullable Object> elements = new ArrayList<>();
+            for (String part : COMMA.split(text.strip(), -1)) {
+                elements.add(scalar.parse(part, KeyTree.join(path, Integer.toString(elements.size())), problems));
+            }
+            return problems.size() > before ? null : List.copyOf(elements);
+        }
+
+        @Override
+        public String description() {
+            return "a list";
+        }
+
+        @Override
+        public String canonical(String path) {
+            return canonicalBelowAnyName(path, element);
+        }
+    }
+
+    /** A map: one element below each key. */
+    record MapOf(Shape element) implements Shape {
+        @Override
+        public @Nullable Object read(@Nullable KeyTree node, String path, List<String> problems) {
+            if (node == null) {
+                return Map.of();
+            }
+            int before = problems.size();
+            Map<String, @Nullable Object> elements = new TreeMap<>();
+            node.children()
+                    .forEach((name, child) ->
+                            elements.put(name, element.read(child, KeyTree.join(path, name), problems)));
+            return problems.size() > before ? null : Collections.unmodifiableMap(elements);
+        }
+
+        @Override
+        public String description() {
+            return "a group of keys";
+        }
+
+        @Override
+        public String canonical(String path) {
+            return canonicalBelowAnyName(path, element);
+        }
+    }
+
+    /**
+     * A component of a record.
+     *
+     * @param defaultValue the text to decode if the key is missing, or null
+     */
+    record Component(
+            Shape shape, Class<?> rawType, @Nullable String defaultValue) {
+
+        @Nullable
+        Object read(@Nullable KeyTree node, String path, List<String> problems) {
+            if (node != null || defaultValue == null) {
+                return shape.read(node, path, problems);
+            }
+            KeyTree standIn = new KeyTree();
+            standIn.put("default", defaultValue);
+            return shape.read(standIn.child("default"), path, problems);
+        }
+    }
+
+    /** A record: one key for each component. */
+    record RecordOf(Class<?> type, Constructor<?> constructor, Map<String, Component> components) implements Shape {
+
+        /** Keeps the order. */
+        public RecordOf {
+            components = new LinkedHashMap<>(components);
+        }
+
+        @Override
+        public @Nullable Object read(@Nullable KeyTree node, String path, List<String> problems) {
+            if (node != null) {
+                node.expect(components.keySet());
+            }
+            int before = problems.size();
+            List<@Nullable Object> arguments = new ArrayList<>();
+            components.forEach((name, component) -> arguments.add(
+                    component.read(node == null ? null : node.child(name), KeyTree.join(path, name), problems)));
+            if (problems.size() > before) {
+                return null;
+            }
+            try {
+                return constructor.newInstance(arguments.toArray());
+            } catch (InvocationTargetException e) {
+                Throwable thrown = e.getCause() == null ? e : e.getCause();
+                problems.add((path.isEmpty() ? type.getSimpleName() : path) + ": "
+                        + (thrown.getMessage() == null ? thrown.toString() : thrown.getMessage()));
+                return null;
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalStateException("cannot make a " + type.getName(), e);
+            }
+        }
+
+        @Override
+        public String description() {
+            return "a group of keys";
+        }
+
+        @Override
+        public String canonical(String path) {
+            int slash = path.indexOf('/');
+            String first = slash < 0 ? path : path.substring(0, slash);
+            String name = KeySpelling.nameOf(first, components.keySet());
+            Component component = components.get(name);
+            if (slash < 0 || component == null) {
+                return name + path.substring(first.length());
+            }
+            return name + "/" + component.shape().canonical(path.substring(slash + 1));
+        }
+    }
+}

@@ -1,0 +1,164 @@
+package io.quorate.config;
+import io.quorate.recipe.Fields;
+
+import static io.quorate.internal.Printable.printable;
+
+import io.quorate.BackendUnavailableException;
+import io.quorate.Bytes;
+import io.quorate.Commit;
+import io.quorate.CommitFailedException;
+import io.quorate.Entry;
+import io.quorate.Key;
+import io.quorate.QuorateException;
+import io.quorate.SessionId;
+import io.quorate.recipe.Failures;
+import io.quorate.spi.Session;
+import io.quorate.internal.EscapingLogger;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Publishes the status of one watcher, in an entry that its session owns. There is at most one write at a time; the next one includes all changes
+ * since. Confined to the event loop of the watcher.
+ */
+final class StatusEntry {
+
+    private static final Logger log = EscapingLogger.of(StatusEntry.class);
+
+    private static final String HEADING = "quorate configuration status 1";
+    private static final int MAX_REASON = 1024;
+
+    private final Key parent;
+    private final String watcherId;
+    private final Executor eventLoop;
+    private @Nullable Session session;
+    private @Nullable Bytes wanted;
+    private @Nullable Bytes written;
+    private boolean exists;
+    private boolean writing;
+    private boolean pausing;
+    private boolean closed;
+
+    StatusEntry(Key parent, String watcherId, Executor eventLoop) {
+        this.parent = parent;
+        this.watcherId = watcherId;
+        this.eventLoop = eventLoop;
+    }
+
+    /** Continues with another session. The entry of the last one no longer exists. */
+    void use(Session another) {
+        if (session != another) {
+            session = another;
+            exists = false;
+            written = null;
+            writing = false;
+            resume();
+        }
+    }
+
+    void publish(
+            String owner,
+            long revision,
+            ConfigSnapshot.@Nullable Origin origin,
+            ConfigPublisher.Status.@Nullable Refusal refusal) {
+        Fields fields = new Fields().put("owner", owner).put("revision", revision);
+        if (origin != null) {
+            fields.put("origin", origin.name());
+        }
+        if (refusal != null) {
+            fields.put("refused", refusal.revision()).put("reason", printable(refusal.reason(), MAX_REASON));
+        }
+        wanted = fields.format(HEADING);
+        write();
+    }
+
+    /** Removes the entry. */
+    void close() {
+        closed = true;
+        Session current = session;
+        if (exists && current != null && !current.state().isTerminal()) {
+            Commit removal = Commit.builder().delete(key(current)).build();
+            Failures.retryUntilServed(current, () -> current.commit(removal));
+        }
+    }
+
+    /** Reads the status of a watcher; empty if the entry has another format. */
+    static Optional<ConfigPublisher.Status.Instance> parse(Entry entry) {
+        return entry.optionalValue()
+                .flatMap(value -> Fields.parse(HEADING, value))
+                .map(fields -> new ConfigPublisher.Status.Instance(
+                        fields.get("owner"),
+                        Objects.requireNonNullElse(entry.owner(), new SessionId(0)),
+                        fields.number("revision"),
+                        fields.find("origin").flatMap(StatusEntry::origin),
+                        fields.find("reason")
+                                .map(reason -> new ConfigPublisher.Status.Refusal(fields.number("refused"), reason))));
+    }
+
+    private void write() {
+        Session current = session;
+        Bytes value = wanted;
+        if (closed || writing || pausing || current == null || value == null || Objects.equals(value, written)) {
+            return;
+        }
+        Key key = key(current);
+        Commit.Builder commit = Commit.builder();
+        if (exists) {
+            commit.update(key, value);
+        } else {
+            commit.createOwned(key, value);
+        }
+        writing = true;
+        Failures.commit(current, commit.build())
+                .whenComplete((result, failure) -> eventLoop.execute(() -> {
+                    if (current == session) {
+                        writing = false;
+                        wrote(current, value, failure);
+                    }
+                }));
+    }
+
+    private void wrote(Session on, Bytes value, @Nullable Throwable failure) {
+        if (failure == null) {
+            exists = true;
+            written = value;
+            if (closed) {
+                close();
+            }
+            write();
+            return;
+        }
+        QuorateException cause = Failures.of(failure);
+        if (CommitFailedException.Reason.NO_SUCH_KEY.isReasonOf(cause)
+                || CommitFailedException.Reason.KEY_EXISTS.isReasonOf(cause)) {
+            // Another client has deleted the entry, or a reply was lost. The other operation will succeed.
+            exists = CommitFailedException.Reason.KEY_EXISTS.isReasonOf(cause);
+            write();
+        } else if (cause instanceof BackendUnavailableException) {
+            // Without its status, a publisher would take this instance for absent or outdated.
+            pausing = true;
+            Failures.retryLater(on, () -> eventLoop.execute(this::resume));
+        } else {
+            log.debug("The status of a configuration was not published; the next change tries again", cause);
+        }
+    }
+
+    private void resume() {
+        pausing = false;
+        write();
+    }
+
+    private Key key(Session current) {
+        return parent.child(current.id() + "-" + watcherId);
+    }
+
+    private static Optional<ConfigSnapshot.Origin> origin(String name) {
+        return Arrays.stream(ConfigSnapshot.Origin.values())
+                .filter(origin -> origin.name().equals(name))
+                .findFirst();
+    }
+}

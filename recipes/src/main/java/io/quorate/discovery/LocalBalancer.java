@@ -1,0 +1,216 @@
+package io.quorate.discovery;
+import io.quorate.Bytes;
+
+import static io.quorate.internal.Printable.printable;
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.BackendUnavailableException;
+import io.quorate.Key;
+import io.quorate.Subscription;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.Failures;
+import io.quorate.recipe.CachingWatcher;
+import io.quorate.internal.StripedRandom;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Follows the group of a service, and chooses among its members for each call. */
+public final class LocalBalancer extends CachingWatcher<ServiceSnapshot> implements ServiceBalancer {
+
+    private final StripedRandom random;
+    private final Peers peers;
+    private final CloseMarker marker;
+    private volatile Subscription fileTimer = () -> {};
+
+    /** The revision of the current state if that comes from the last good file, otherwise 0. */
+    private long fileRevision;
+
+    private LocalBalancer(
+            RecipeContext context,
+            String name,
+            Key group,
+            BalancerOptions options,
+            CloseMarker marker,
+            Optional<ServiceFile> file) {
+        super(context, "service", name, group, new ServiceProjection(group, marker));
+        this.marker = marker;
+        // Clients that start together must not make the same choices.
+        this.random = new StripedRandom(
+                context.ticker().nanos() ^ Bytes.utf8(context.ownerName()).hashCode());
+        this.peers =
+                new Peers(context, "service '" + name + "'", options, good -> file.ifPresent(kept -> kept.keep(good)));
+    }
+
+    /** Returns a balancer that has begun to read the instances. */
+    public static ServiceBalancer start(RecipeContext context, String name, Key group, BalancerOptions options) {
+        Optional<ServiceFile> lastGood =
+                options.lastGoodFile().map(path -> new ServiceFile(path, name, context.callbackExecutor()));
+        LocalBalancer balancer = new LocalBalancer(context, name, group, options, new CloseMarker(group), lastGood);
+        lastGood.ifPresent(file -> balancer.fileTimer = context.schedule(options.patience(), () -> context.callbackExecutor()
+                                .execute(() -> file.read().ifPresent(balancer::beginWith))));
+        balancer.begin();
+        return balancer;
+    }
+
+    @Override
+    protected void adopt(ServiceSnapshot state) {
+        // The last good file serves only until the first state arrives.
+        fileTimer.close();
+        peers.follow(state, marker.showsCloseAfter(fileRevision));
+        fileRevision = state.origin() == ServiceSnapshot.Origin.LAST_GOOD_FILE ? state.revision() : 0;
+    }
+
+    /** Counts the outcome of a call. */
+    private void ended(Peer peer, @Nullable Throwable failure) {
+        if (failure == null && peer.isMissing() && age().compareTo(Peers.TOGETHER) > 0) {
+            // The instance may have registered again, which this client cannot see.
+            peers.keepLonger(peer);
+        }
+        peers.ended(peer, failure);
+    }
+
+    @Override
+    protected CompletableFuture<?> onClose() {
+        fileTimer.close();
+        peers.close();
+        return super.onClose();
+    }
+
+    @Override
+    public List<View> view() {
+        return peers.view();
+    }
+
+    // ---- calls
+
+    private Selection selection() {
+        Selection selection = peers.selection();
+        if (selection.isEmpty()) {
+            throw noInstance();
+        }
+        return selection;
+    }
+
+    private NoInstanceException noInstance() {
+        ensureOpen();
+        try {
+            ServiceSnapshot known = current();
+            return new NoInstanceException(
+                    "service '" + name() + "' has no instance that takes calls ("
+                            + known.instances().size() + " are draining); start one",
+                    null);
+        } catch (BackendUnavailableException e) {
+            return new NoInstanceException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    @Override
+    public <T extends @Nullable Object, E extends Exception> T call(Call<T, E> call) throws E {
+        requireNonNull(call, "call");
+        Peer peer = selection().choose(random.next());
+        peer.beginCall();
+        T result;
+        try {
+            result = call.to(peer.endpoint());
+        } catch (Throwable failure) {
+            ended(peer, failure);
+            throw failure;
+        }
+        ended(peer, null);
+        return result;
+    }
+
+    @Override
+    public <T extends @Nullable Object> CompletableFuture<T> callAsync(
+            Function<? super Endpoint, ? extends CompletionStage<T>> call) {
+        requireNonNull(call, "call");
+        Pick pick;
+        try {
+            pick = pick();
+        } catch (NoInstanceException | IllegalStateException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        CompletableFuture<T> outcome = new CompletableFuture<>();
+        try {
+            call.apply(pick.endpoint()).whenComplete((result, failure) -> {
+                if (failure == null) {
+                    pick.close();
+                    outcome.complete(result);
+                } else {
+                    pick.failed(Failures.cause(failure));
+                    outcome.completeExceptionally(failure);
+                }
+            });
+        } catch (Throwable failure) {
+            pick.failed(failure);
+            outcome.completeExceptionally(failure);
+        }
+        return outcome;
+    }
+
+    @Override
+    public Pick pick() {
+        return new Picked(this, selection().choose(random.next()));
+    }
+
+    @Override
+    public Pick pickFor(String key) {
+        requireNonNull(key, "key");
+        return new Picked(this, selection().chooseFor(key));
+    }
+
+    /** An instance whose call is in flight until it is settled. */
+    private static final class Picked implements Pick {
+
+        private static final AtomicIntegerFieldUpdater<Picked> SETTLED =
+                AtomicIntegerFieldUpdater.newUpdater(Picked.class, "settled");
+
+        private final LocalBalancer balancer;
+        private final Peer peer;
+
+        @SuppressWarnings("UnusedVariable") // Through the updater.
+        private volatile int settled;
+
+        Picked(LocalBalancer balancer, Peer peer) {
+            this.balancer = balancer;
+            this.peer = peer;
+            peer.beginCall();
+        }
+
+        @Override
+        public Endpoint endpoint() {
+            return peer.endpoint();
+        }
+
+        @Override
+        public void failed(Throwable cause) {
+            settle(requireNonNull(cause, "cause"));
+        }
+
+        @Override
+        public void close() {
+            settle(null);
+        }
+
+        private void settle(@Nullable Throwable failure) {
+            if (SETTLED.compareAndSet(this, 0, 1)) {
+                balancer.ended(peer, failure);
+            }
+        }
+
+        @Override
+        public String toString() {
+            return peer.toString();
+        }
+    }
+
+    @Override
+    public String toString() {
+        return printable("balancer of service '" + name() + "'");
+    }
+}

@@ -1,0 +1,87 @@
+package io.quorate.discovery;
+
+import io.quorate.internal.StripedRandom;
+import java.util.Arrays;
+import java.util.List;
+
+/** The instances that share the calls at the moment, by their weights. Immutable. */
+final class Selection {
+
+    static final Selection NONE = new Selection(List.of());
+
+    private final Peer[] peers;
+
+    /** For each instance the sum of the weights up to and including its own. */
+    private final int[] sums;
+
+    Selection(List<Peer> peers) {
+        this.peers = peers.toArray(Peer[]::new);
+        this.sums = new int[this.peers.length];
+        int sum = 0;
+        for (int i = 0; i < sums.length; i++) {
+            sum = Math.addExact(sum, peers.get(i).instance().weight());
+            sums[i] = sum;
+        }
+    }
+
+    boolean isEmpty() {
+        return peers.length == 0;
+    }
+
+    /**
+     * Returns the instance for the next call: the first of two that are drawn by their weights, unless the second one has no more to do for its
+     * weight even with this call.
+     *
+     * @param random a random number, each half of which draws one instance
+     */
+    Peer choose(long random) {
+        int first = drawn((int) random);
+        int second = drawn((int) (random >>> Integer.SIZE));
+        if (second == first) {
+            second = first + 1 < peers.length ? first + 1 : 0;
+        }
+        long loadOfFirst = (long) peers[first].calls() * weight(second);
+        long loadOfSecond = (peers[second].calls() + 1L) * weight(first);
+        return peers[loadOfSecond <= loadOfFirst ? second : first];
+    }
+
+    private int drawn(int random) {
+        int weight = (int) ((Integer.toUnsignedLong(random) * sums[sums.length - 1]) >>> Integer.SIZE);
+        int found = Arrays.binarySearch(sums, weight);
+        return found < 0 ? -found - 1 : found + 1;
+    }
+
+    private int weight(int index) {
+        return index == 0 ? sums[0] : sums[index] - sums[index - 1];
+    }
+
+    /**
+     * Returns the instance of a key, by weighted rendezvous hashing: each instance has a score for the key, and the highest one wins. So a key
+     * moves only if its instance leaves, or a new one has a higher score.
+     */
+    Peer chooseFor(String key) {
+        long hash = hashOf(key);
+        int best = 0;
+        double bestScore = Double.NEGATIVE_INFINITY;
+        for (int i = 0; i < peers.length; i++) {
+            long mixed = StripedRandom.mixed(hash ^ peers[i].hash());
+            // Between 0 and 1, both exclusive.
+            double uniform = ((mixed >>> 12) + 0.5) * 0x1p-52;
+            double score = Math.log(uniform) / weight(i);
+            if (score > bestScore) {
+                best = i;
+                bestScore = score;
+            }
+        }
+        return peers[best];
+    }
+
+    /** Returns the FNV-1a hash of a text, the same in every process. */
+    static long hashOf(String text) {
+        long hash = 0xcbf2_9ce4_8422_2325L;
+        for (int i = 0; i < text.length(); i++) {
+            hash = (hash ^ text.charAt(i)) * 0x100_0000_01b3L;
+        }
+        return hash;
+    }
+}

@@ -1,0 +1,101 @@
+package io.quorate.discovery;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.Bytes;
+import io.quorate.discovery.ServiceSnapshot.Instance;
+import io.quorate.internal.LastGoodFile;
+import io.quorate.recipe.SerialExecutor;
+import io.quorate.internal.EscapingLogger;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** Keeps the latest instances of a service in a file. A file that cannot be used is logged, and the balancer works without it. */
+final class ServiceFile {
+
+    private static final Logger log = EscapingLogger.of(ServiceFile.class);
+
+    private final LastGoodFile file;
+    private final String name;
+
+    /** Not the executor of the balancer's listeners, which may hang. */
+    private final Executor writer;
+
+    private final AtomicReference<@Nullable ServiceSnapshot> unwritten = new AtomicReference<>();
+
+    ServiceFile(Path path, String name, Executor executor) {
+        this.file = new LastGoodFile(path, "service", name);
+        this.name = name;
+        this.writer = new SerialExecutor("the last good file of service '" + name + "'", executor);
+    }
+
+    /** Replaces the file soon, if the instances come from the backend. Does not block. */
+    void keep(ServiceSnapshot snapshot) {
+        if (snapshot.origin() == ServiceSnapshot.Origin.BACKEND && unwritten.getAndSet(snapshot) == null) {
+            writer.execute(() -> write(requireNonNull(unwritten.getAndSet(null))));
+        }
+    }
+
+    private void write(ServiceSnapshot snapshot) {
+        try {
+            file.write(format(snapshot));
+        } catch (IOException | RuntimeException e) {
+            log.error(
+                    "The instances of service '{}' were not written; a start without the backend would use older ones",
+                    name,
+                    e);
+        }
+    }
+
+    /** Reads the file; empty if there is none that can be used. */
+    Optional<ServiceSnapshot> read() {
+        try {
+            Optional<byte[]> content = file.read();
+            return content.isEmpty() ? Optional.empty() : Optional.of(parse(content.get()));
+        } catch (IOException | RuntimeException e) {
+            log.error("The kept instances of service '{}' cannot be used: {}", name, e.toString());
+            return Optional.empty();
+        }
+    }
+
+    private static byte[] format(ServiceSnapshot snapshot) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (DataOutputStream out = new DataOutputStream(bytes)) {
+            out.writeLong(snapshot.revision());
+            for (Instance instance : snapshot.instances()) {
+                out.writeLong(instance.registered());
+                out.writeUTF(ServiceNote.of(instance).utf8());
+            }
+        }
+        return bytes.toByteArray();
+    }
+
+    private ServiceSnapshot parse(byte[] content) throws IOException {
+        DataInputStream in = new DataInputStream(new ByteArrayInputStream(content));
+        long revision = in.readLong();
+        List<Instance> instances = new ArrayList<>();
+        int invalid = 0;
+        while (in.available() > 0) {
+            long registered = in.readLong();
+            try {
+                instances.add(ServiceNote.read(Bytes.utf8(in.readUTF()), registered));
+            } catch (IllegalArgumentException e) {
+                // A later release may have written it.
+                log.warn("Skipped a kept instance of service '{}': {}", name, e.getMessage());
+                invalid++;
+            }
+        }
+        return new ServiceSnapshot(revision, ServiceSnapshot.Origin.LAST_GOOD_FILE, instances, invalid);
+    }
+}

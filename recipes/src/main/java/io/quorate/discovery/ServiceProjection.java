@@ -1,0 +1,74 @@
+package io.quorate.discovery;
+
+import io.quorate.Key;
+import io.quorate.discovery.ServiceSnapshot.Instance;
+import io.quorate.group.GroupSnapshot;
+import io.quorate.recipe.Projection;
+import io.quorate.group.GroupProjection;
+import io.quorate.spi.WatchBatch;
+import io.quorate.internal.EscapingLogger;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** Computes the instances of a service from the members of its group. */
+final class ServiceProjection implements Projection<ServiceSnapshot> {
+
+    private static final Logger log = EscapingLogger.of(ServiceProjection.class);
+
+    private final Key group;
+    private final GroupProjection members;
+    private final CloseMarker marker;
+
+    /** The instances by member, so that each entry is read, and reported, once. */
+    private final Map<GroupSnapshot.Member, Optional<Instance>> read = new HashMap<>();
+
+    private @Nullable GroupSnapshot latestMembers;
+    private ServiceSnapshot latest = empty();
+
+    /** Creates a projection that also keeps the marker up to date. */
+    ServiceProjection(Key group, CloseMarker marker) {
+        this.marker = marker;
+        this.group = group;
+        this.members = new GroupProjection(group);
+    }
+
+    @Override
+    public ServiceSnapshot empty() {
+        return new ServiceSnapshot(0, ServiceSnapshot.Origin.BACKEND, List.of(), 0);
+    }
+
+    @Override
+    public ServiceSnapshot apply(WatchBatch batch) {
+        marker.apply(batch);
+        GroupSnapshot now = members.apply(batch);
+        if (!now.equals(latestMembers)) {
+            latestMembers = now;
+            read.keySet().retainAll(new HashSet<>(now.members()));
+            List<Instance> instances = now.members().stream()
+                    .flatMap(member -> read.computeIfAbsent(member, this::read).stream())
+                    .toList();
+            latest = new ServiceSnapshot(
+                    now.revision(), ServiceSnapshot.Origin.BACKEND, instances, now.size() - instances.size());
+        }
+        return latest;
+    }
+
+    private Optional<Instance> read(GroupSnapshot.Member member) {
+        try {
+            return Optional.of(ServiceNote.read(member.data(), member.joined()));
+        } catch (IllegalArgumentException e) {
+            log.warn(
+                    "Skipped an entry of '{}' in {}, created at revision {}, which is no instance: {}",
+                    member.owner(),
+                    group,
+                    member.joined(),
+                    e.getMessage());
+            return Optional.empty();
+        }
+    }
+}

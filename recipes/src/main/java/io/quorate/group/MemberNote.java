@@ -1,0 +1,39 @@
+package io.quorate.group;
+
+import io.quorate.Bytes;
+import io.quorate.Entry;
+import io.quorate.SessionId;
+import java.util.Arrays;
+
+/**
+ * The content of a member's ticket: the owner name of its client, a line break, and its data. An owner name has no line break.
+ */
+final class MemberNote {
+
+    private MemberNote() {}
+
+    static Bytes of(Bytes ownerName, Bytes data) {
+        byte[] note = Arrays.copyOf(ownerName.toByteArray(), ownerName.size() + 1 + data.size());
+        note[ownerName.size()] = '\n';
+        System.arraycopy(data.toByteArray(), 0, note, ownerName.size() + 1, data.size());
+        return Bytes.of(note);
+    }
+
+    /** Reads the ticket of a member. Its owner is a member even if the content is malformed. */
+    static GroupSnapshot.Member read(Entry ticket) {
+        byte[] note = ticket.optionalValue().orElse(Bytes.EMPTY).toByteArray();
+        int end = 0;
+        while (end < note.length && note[end] != '\n') {
+            end++;
+        }
+        Bytes owner = Bytes.of(Arrays.copyOf(note, end));
+        Bytes data = end < note.length ? Bytes.of(Arrays.copyOfRange(note, end + 1, note.length)) : Bytes.EMPTY;
+        SessionId session = ticket.owner();
+        return new GroupSnapshot.Member(
+                owner.size() == 0 ? "(unknown)" : owner.utf8(),
+                data,
+                session == null ? new SessionId(0) : session,
+                ticket.createRevision(),
+                ticket.createdAt());
+    }
+}

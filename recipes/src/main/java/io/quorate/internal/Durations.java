@@ -1,0 +1,46 @@
+package io.quorate.internal;
+
+import java.time.Duration;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Reads durations as people write them in URIs and configuration files. */
+public final class Durations {
+
+    private static final Pattern COUNT_AND_UNIT = Pattern.compile("(\\d{1,18})\\s*(ns|us|ms|s|m|h|d)");
+
+    /** A century: longer than any process runs, and short enough to be added to a time in nanoseconds. */
+    private static final Duration LONGEST = Duration.ofDays(36_500);
+
+    private Durations() {}
+
+    /** Returns a duration, or a century if it is longer. */
+    public static Duration capped(Duration duration) {
+        return duration.compareTo(LONGEST) > 0 ? LONGEST : duration;
+    }
+
+    /**
+     * Reads a duration such as {@code 250ms}, {@code 5s}, {@code 2m} or {@code PT5S}.
+     *
+     * @throws java.time.DateTimeException if the text has none of these forms
+     * @throws ArithmeticException if the duration is too long
+     */
+    public static Duration parse(String text) {
+        String stripped = text.strip();
+        Matcher matcher = COUNT_AND_UNIT.matcher(stripped.toLowerCase(Locale.ROOT));
+        if (!matcher.matches()) {
+            return stripped.equals("0") ? Duration.ZERO : Duration.parse(stripped);
+        }
+        long count = Long.parseLong(matcher.group(1));
+        return switch (matcher.group(2)) {
+            case "ns" -> Duration.ofNanos(count);
+            case "us" -> Duration.ofNanos(Math.multiplyExact(count, 1_000L));
+            case "ms" -> Duration.ofMillis(count);
+            case "s" -> Duration.ofSeconds(count);
+            case "m" -> Duration.ofMinutes(count);
+            case "h" -> Duration.ofHours(count);
+            default -> Duration.ofDays(count);
+        };
+    }
+}

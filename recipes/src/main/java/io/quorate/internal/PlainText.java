@@ -1,0 +1,127 @@
+package io.quorate.internal;
+
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Properties;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads text as editors save it: UTF-8, or UTF-16 if it begins with a byte order mark. The mark is not part of the text.
+ *
+ * <p>The marks of UTF-16 are not valid UTF-8, so the encoding is never ambiguous.
+ */
+public final class PlainText {
+
+    private static final String MARK = "\uFEFF";
+
+    /** The mark of UTF-8 in a file that was read as ISO 8859-1. */
+    private static final String MISREAD_MARK = "\u00EF\u00BB\u00BF";
+
+    /** The unescaped spaces at the end of a line. The group contains the escaped characters before them. */
+    private static final Pattern TRAILING_SPACES = Pattern.compile("((?<!\\\\)(?:\\\\.)*+)[ \\t\\f]++(?=[\\r\\n]|\\z)");
+
+    private PlainText() {}
+
+    /** Returns a text. Malformed parts become U+FFFD. */
+    public static String of(byte[] bytes) {
+        return withoutMark(new String(bytes, charsetOf(bytes)));
+    }
+
+    /**
+     * Returns a text.
+     *
+     * @throws IllegalArgumentException if it is malformed; the message completes a sentence that names the source
+     */
+    public static String decode(byte[] bytes) {
+        try {
+            return withoutMark(
+                    charsetOf(bytes).newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
+        } catch (CharacterCodingException e) {
+            throw new IllegalArgumentException("is not UTF-8; save it in that encoding", e);
+        }
+    }
+
+    /**
+     * Returns the keys and values of a properties file. Spaces at the end of a line count only if they are escaped.
+     *
+     * @throws IllegalArgumentException if the file is malformed or has a key twice; the message completes a sentence
+     *     that names the file, and never repeats a value
+     */
+    public static Map<String, String> parseProperties(byte[] file) {
+        String text = TRAILING_SPACES.matcher(decode(file)).replaceAll("$1");
+        CheckedProperties loaded = new CheckedProperties();
+        try {
+            loaded.load(new StringReader(text));
+        } catch (IOException | IllegalArgumentException e) {
+            throw new IllegalArgumentException("has a malformed \\uxxxx escape", e);
+        }
+        if (loaded.repeated != null) {
+            throw new IllegalArgumentException(Printable.printable(
+                    "is ambiguous: " + loaded.repeated + " is there twice; leave one of the lines"));
+        }
+        Map<String, String> values = new TreeMap<>();
+        loaded.stringPropertyNames().forEach(key -> values.put(key, loaded.getProperty(key)));
+        return values;
+    }
+
+    /** Notices a repeated key, for which {@link Properties} keeps the last value in silence. */
+    private static final class CheckedProperties extends Properties {
+        private static final long serialVersionUID = 1L;
+
+        private @Nullable String repeated;
+
+        @Override
+        @SuppressWarnings("UnsynchronizedOverridesSynchronized") // Only one thread sees an instance.
+        public @Nullable Object put(Object key, Object value) {
+            Object before = super.put(key, value);
+            if (before != null) {
+                repeated = key.toString();
+            }
+            return before;
+        }
+    }
+
+    /** Returns a document in UTF-8 without a mark. Returns other bytes unchanged, because they may be a binary format. */
+    public static byte[] document(byte[] bytes) {
+        boolean isMarked = !charsetOf(bytes).equals(StandardCharsets.UTF_8)
+                || (bytes.length >= 3 && bytes[0] == (byte) 0xEF && bytes[1] == (byte) 0xBB && bytes[2] == (byte) 0xBF);
+        return isMarked ? of(bytes).getBytes(StandardCharsets.UTF_8) : bytes;
+    }
+
+    /**
+     * Returns loaded properties without the byte order mark, which {@link java.util.Properties} takes for the beginning of the first key. If the
+     * file begins with a comment or an empty line, the mark makes a key of it, which is removed.
+     */
+    public static Map<String, String> properties(Map<String, String> loaded) {
+        Map<String, String> all = new TreeMap<>();
+        loaded.forEach((name, value) -> {
+            String key = withoutMark(name);
+            boolean isKey = key.equals(name) || !(key.isEmpty() || key.startsWith("#") || key.startsWith("!"));
+            if (isKey) {
+                all.put(key, value);
+            }
+        });
+        return all;
+    }
+
+    private static Charset charsetOf(byte[] bytes) {
+        boolean isUtf16 = bytes.length >= 2
+                && ((bytes[0] == (byte) 0xFE && bytes[1] == (byte) 0xFF)
+                        || (bytes[0] == (byte) 0xFF && bytes[1] == (byte) 0xFE));
+        return isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
+    }
+
+    private static String withoutMark(String text) {
+        if (text.startsWith(MARK)) {
+            return text.substring(MARK.length());
+        }
+        return text.startsWith(MISREAD_MARK) ? text.substring(MISREAD_MARK.length()) : text;
+    }
+}

@@ -1,0 +1,104 @@
+package io.quorate.job;
+
+import io.quorate.job.JobSnapshot.Outcome;
+import io.quorate.job.JobSnapshot.Run;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/**
+ * Remembers what became of the runs whose turn ended before the backend confirmed the result.
+ *
+ * <p>The next turn records such a run as lost. Only this instance knows that the body never began, or that it
+ * succeeded. It corrects the entry as soon as it can, without a turn: a token belongs to one run, so a correction
+ * cannot affect another one, and has no effect the second time. Confined to the flow of the job.
+ */
+final class Corrections {
+
+    private final JobOptions options;
+    private final Deque<UnaryOperator<JobRecord>> all = new ArrayDeque<>();
+
+    Corrections(JobOptions options) {
+        this.options = options;
+    }
+
+    /** Notes a claim that may have taken effect, or may still do so, and whose body will never begin. */
+    void neverBegan(long token, boolean requested) {
+        add(record -> takenBack(record, token, requested));
+    }
+
+    /** Notes a run that succeeded while its instance had the turn. */
+    void succeeded(Run run) {
+        add(record -> unfinished(record, run.token())
+                .map(open -> replaced(withoutOverdue(record, run.dueAt()), open, run))
+                .orElse(record));
+    }
+
+    private void add(UnaryOperator<JobRecord> correction) {
+        all.addLast(correction);
+        if (all.size() > JobRecord.MAX_RUNS) {
+            all.removeFirst();
+        }
+    }
+
+    /** Returns the record with all corrections. */
+    JobRecord applyTo(JobRecord record) {
+        JobRecord next = record;
+        for (UnaryOperator<JobRecord> correction : all) {
+            next = correction.apply(next);
+        }
+        return next;
+    }
+
+    /** Takes back a claim whose body has not begun. It has no effect if an operator has deleted the entry since. */
+    JobRecord takenBack(JobRecord record, long token, boolean requested) {
+        Optional<Run> found = unfinished(record, token);
+        if (found.isEmpty()) {
+            return record;
+        }
+        Run run = found.get();
+        Instant dueAt = run.dueAt();
+        List<Run> later = record.runs().subList(0, record.runs().indexOf(run)).stream()
+                .filter(each -> each.outcome() != Outcome.SKIPPED)
+                .toList();
+        List<Run> others = new ArrayList<>(record.runs());
+        others.remove(run);
+        JobRecord next = record.withRuns(others);
+        if (record.overdue().contains(dueAt)
+                || later.stream().anyMatch(each -> each.dueAt().equals(dueAt))) {
+            // Another instance repeats lost runs.
+            return next;
+        }
+        if (requested) {
+            return next.withRequest(next.requestedAt().or(() -> Optional.of(dueAt)));
+        }
+        if (later.isEmpty() || options.missedRuns() == JobOptions.MissedRuns.ALL) {
+            return next.withOverdueFirst(dueAt).withNextDueAt(Optional.of(dueAt));
+        }
+        String reason = "its instance was cut off before it began, and a later run came first";
+        return replaced(record, run, DueTimes.withOutcome(run, Outcome.SKIPPED, Duration.ZERO, reason));
+    }
+
+    private static Optional<Run> unfinished(JobRecord record, long token) {
+        return record.runs().stream()
+                .filter(run -> run.token() == token)
+                .filter(run -> run.outcome() == Outcome.RUNNING || run.outcome() == Outcome.LOST)
+                .findFirst();
+    }
+
+    private static JobRecord replaced(JobRecord record, Run before, Run after) {
+        return record.withRuns(record.runs().stream()
+                .map(run -> run.equals(before) ? after : run)
+                .toList());
+    }
+
+    private static JobRecord withoutOverdue(JobRecord record, Instant dueAt) {
+        return record.withOverdue(
+                record.overdue().stream().filter(due -> !due.equals(dueAt)).toList());
+    }
+}

@@ -1,0 +1,99 @@
+package io.quorate.job;
+
+import static java.util.Objects.requireNonNull;
+
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.zone.ZoneOffsetTransition;
+import java.time.zone.ZoneRules;
+import java.util.Optional;
+
+/**
+ * The instants that a cron expression means in a time zone.
+ *
+ * <p>Between two changes of the clocks, local times and instants differ by a fixed offset. After the clocks were put forward, the old
+ * offset still counts for the local times that were skipped. After they were put back, local times that repeat are left out, unless the
+ * expression leaves the hour open.
+ */
+public final class CronSchedule implements Schedule {
+
+    private final CronExpression expression;
+    private final ZoneId zone;
+
+    private CronSchedule(CronExpression expression, ZoneId zone) {
+        this.expression = expression;
+        this.zone = requireNonNull(zone, "zone");
+    }
+
+    /** See {@link Schedule#cron}. */
+    public static CronSchedule cron(String expression, ZoneId zone) {
+        return new CronSchedule(CronExpression.parse(expression), zone);
+    }
+
+    /** See {@link Schedule#quartzCron}. */
+    public static CronSchedule quartzCron(String expression, ZoneId zone) {
+        return new CronSchedule(CronExpression.parseQuartz(expression), zone);
+    }
+
+    /** See {@link Schedule#daily}. */
+    public static CronSchedule daily(LocalTime time, ZoneId zone) {
+        if (time.getNano() != 0) {
+            throw new IllegalArgumentException("the time of a daily job must be whole seconds, but is " + time);
+        }
+        return cron(time.getSecond() + " " + time.getMinute() + " " + time.getHour() + " * * *", zone);
+    }
+
+    @Override
+    public Optional<Instant> next(Instant after) {
+        ZoneRules rules = zone.getRules();
+        // Due times are whole seconds; from here on, the search includes its beginning.
+        long from = after.getEpochSecond() + 1;
+        while (true) {
+            Instant start = Instant.ofEpochSecond(from);
+            Optional<Long> regular = regular(from, rules.getOffset(start), rules);
+            Optional<Long> skipped = skipped(from, rules);
+            Optional<Long> found = skipped.filter(one -> regular.isEmpty() || one < regular.get())
+                    .or(() -> regular);
+            ZoneOffsetTransition change = rules.nextTransition(start);
+            if (found.isEmpty() || change == null || found.get() < change.toEpochSecond()) {
+                return found.map(Instant::ofEpochSecond);
+            }
+            // The offset is another one by then.
+            from = change.toEpochSecond();
+        }
+    }
+
+    /** Returns the first due time by the offset that holds at the beginning. */
+    private Optional<Long> regular(long from, ZoneOffset offset, ZoneRules rules) {
+        LocalDateTime local = LocalDateTime.ofEpochSecond(from, 0, offset);
+        ZoneOffsetTransition last = rules.previousTransition(Instant.ofEpochSecond(from + 1));
+        boolean repeats = last != null && last.isOverlap() && local.isBefore(last.getDateTimeBefore());
+        return expression
+                .nextOrSame(repeats && !expression.isHourOpen() ? last.getDateTimeBefore() : local)
+                .map(due -> due.toEpochSecond(offset));
+    }
+
+    /** Returns the first due time that the clocks have skipped, if they were put forward just before. */
+    private Optional<Long> skipped(long from, ZoneRules rules) {
+        ZoneOffsetTransition last = rules.previousTransition(Instant.ofEpochSecond(from + 1));
+        if (last == null || !last.isGap()) {
+            return Optional.empty();
+        }
+        LocalDateTime local = LocalDateTime.ofEpochSecond(from, 0, last.getOffsetBefore());
+        if (!local.isBefore(last.getDateTimeAfter())) {
+            return Optional.empty();
+        }
+        return expression
+                .nextOrSame(local)
+                .filter(due -> due.isBefore(last.getDateTimeAfter()))
+                .map(due -> due.toEpochSecond(last.getOffsetBefore()));
+    }
+
+    @Override
+    public String toString() {
+        return "cron " + expression + " in " + zone;
+    }
+}

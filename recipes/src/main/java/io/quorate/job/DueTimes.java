@@ -1,0 +1,220 @@
+package io.quorate.job;
+
+import io.quorate.job.JobOptions.MissedRuns;
+import io.quorate.job.JobSnapshot.Outcome;
+import io.quorate.job.JobSnapshot.Run;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides what becomes of the due times of a job: which one runs next, and which ones are skipped. It changes nothing
+ * in the backend. Confined to the flow of the job.
+ *
+ * <pre>
+ *                       claim                    end
+ *   due time passes ────────────▶ run in progress ───▶ succeeded | failed | stopped
+ *     │     ▲                        │
+ *     │     └── repeated, if wanted ─┴─ session ends ─▶ lost
+ *     └── passes during another run, or was missed ───▶ skipped
+ * </pre>
+ */
+final class DueTimes {
+
+    /** How many due times wait for a late run, at most. */
+    static final int MAX_OVERDUE = 100;
+
+    /** How often a run is repeated whose instance crashed: the body may be the reason. */
+    static final int MAX_REPETITIONS = 3;
+
+    /** A delay that is no absence of the job, such as that of a handover between two instances. */
+    private static final Duration SHORT_DELAY = Duration.ofSeconds(2);
+
+    private static final String MISSED = "no instance could run it in time";
+
+    private final DeployedSchedule schedule;
+    private final JobOptions options;
+
+    /** The last time at which this instance saw the job advance, by its own clock. */
+    private @Nullable Instant servedAt;
+
+    /** An instance during its turn, which has a fencing token. */
+    record Runner(String instance, long token) {}
+
+    /**
+     * The next step of an instance.
+     *
+     * @param record the record from then on
+     * @param run the run that the instance has claimed with it, if there is one to do
+     * @param requested whether a user asked for that run
+     */
+    record Decision(JobRecord record, Optional<Run> run, boolean requested) {
+
+        static Decision of(JobRecord record) {
+            return new Decision(record, Optional.empty(), false);
+        }
+    }
+
+    DueTimes(DeployedSchedule schedule, JobOptions options) {
+        this.schedule = schedule;
+        this.options = options;
+    }
+
+    /** Notes that an instance has just decided about due times. */
+    void served(Instant now) {
+        servedAt = now;
+    }
+
+    /** Claims the run that is due at an instant, if there is one. */
+    Decision claim(JobRecord record, Runner runner, Instant now) {
+        Optional<Run> open = record.running();
+        if (open.isPresent() && open.get().token() == runner.token()) {
+            // Claimed before, and the reply was lost.
+            return new Decision(record, open, false);
+        }
+        Sweep sweep = new Sweep(schedule, open.isPresent() ? lost(record, open.get()) : record, runner, now);
+        sweep.skipUnserved();
+        if (record.pause().isEmpty() && record.requestedAt().isEmpty()) {
+            decidePassed(sweep, now);
+        }
+        Decision decision = next(sweep.finishInTurn(), runner, now);
+        return new Decision(withNext(decision.record()), decision.run(), decision.requested());
+    }
+
+    private Decision next(JobRecord record, Runner runner, Instant now) {
+        if (record.requestedAt().isPresent()) {
+            Instant dueAt = unique(record.requestedAt().get(), record);
+            return claimed(record.withRequest(Optional.empty()), dueAt, runner, now, true);
+        }
+        List<Instant> overdue = record.overdue();
+        if (record.pause().isPresent() || overdue.isEmpty()) {
+            return Decision.of(record);
+        }
+        return claimed(record.withOverdue(overdue.subList(1, overdue.size())), overdue.get(0), runner, now, false);
+    }
+
+    private JobRecord withNext(JobRecord record) {
+        // The cursor of a new schedule begins after the last due time of the former one.
+        Instant decidedUntil = record.cursors().stream()
+                .findFirst()
+                .map(Cursor::decidedUntil)
+                .filter(record.decidedUntil()::isBefore)
+                .orElse(record.decidedUntil());
+        return record.withNextDueAt(record.overdue().stream().findFirst().or(() -> schedule.after(decidedUntil)));
+    }
+
+    /** Returns whether the latest turn was that of an instance with another schedule. */
+    boolean hasOtherSchedule(JobRecord record, Instant now) {
+        Optional<Cursor> own = schedule.cursorIn(record);
+        own.ifPresent(cursor -> schedule.saw(cursor, now));
+        return !record.cursors().isEmpty()
+                && !own.equals(record.cursors().stream().findFirst());
+    }
+
+    /** Adds the due times of an instance that waits for its turn, so that the instance with the turn runs them. */
+    JobRecord offer(JobRecord record, Runner runner, Instant now) {
+        if (!hasOtherSchedule(record, now)
+                || record.running().isPresent()
+                || record.pause().isPresent()
+                || !record.overdue().isEmpty()) {
+            return record;
+        }
+        Sweep sweep = new Sweep(schedule, record, runner, now);
+        sweep.skipUnserved();
+        decidePassed(sweep, now);
+        JobRecord next = sweep.finishWaiting();
+        return next.overdue().isEmpty() ? next : withNext(next);
+    }
+
+    private static Decision claimed(JobRecord record, Instant dueAt, Runner runner, Instant now, boolean requested) {
+        Run run = new Run(dueAt, dueAt, Outcome.RUNNING, runner.instance(), runner.token(), now, Duration.ZERO, "");
+        return new Decision(record.withRun(run), Optional.of(run), requested);
+    }
+
+    /** Returns the time of a request, or the next instant that identifies no other run. */
+    private Instant unique(Instant requestedAt, JobRecord record) {
+        Instant dueAt = requestedAt;
+        while (schedule.has(dueAt) || record.hasRun(dueAt)) {
+            dueAt = dueAt.plusNanos(1);
+        }
+        return dueAt;
+    }
+
+    /** Records the end of a run, and skips the due times that passed meanwhile. */
+    JobRecord ended(JobRecord record, Run ended, boolean requested, Runner runner, Instant now) {
+        JobRecord next = record.withoutRunning().withRun(ended);
+        if (!requested && ended.dueAt().isAfter(record.decidedUntil())) {
+            // An operator deleted the entry during the run.
+            next = next.withDecidedUntil(ended.dueAt());
+        }
+        if (ended.outcome() == Outcome.STOPPED && options.repeatLostRuns()) {
+            next = next.withOverdueFirst(ended.dueAt());
+        }
+        Sweep sweep = new Sweep(schedule, next, runner, now);
+        sweep.skipUnserved();
+        if (next.pause().isEmpty()) {
+            // A run that was asked for at 01:59 must not cost the one of 02:00.
+            sweep.decide(now, requested ? 1 : 0, "the run of " + ended.dueAt() + " was in progress");
+        }
+        return withNext(sweep.finishInTurn());
+    }
+
+    private JobRecord lost(JobRecord record, Run run) {
+        Run lost = withOutcome(run, Outcome.LOST, Duration.ZERO, "the session of its instance ended");
+        JobRecord next = record.withoutRunning().withRun(lost);
+        long losses = next.runs().stream()
+                .filter(each -> each.outcome() == Outcome.LOST && each.dueAt().equals(run.dueAt()))
+                .count();
+        return options.repeatLostRuns() && losses <= MAX_REPETITIONS ? next.withOverdueFirst(run.dueAt()) : next;
+    }
+
+    /** Returns a run in progress with its end. */
+    static Run withOutcome(Run run, Outcome outcome, Duration took, String reason) {
+        return new Run(run.dueAt(), run.dueAt(), outcome, run.instance(), run.token(), run.startedAt(), took, reason);
+    }
+
+    /** Returns whether an earlier run for a due time did not reach its end. */
+    static boolean isRepeated(JobRecord record, Instant dueAt) {
+        return record.runs().stream()
+                .anyMatch(run -> run.dueAt().equals(dueAt)
+                        && (run.outcome() == Outcome.LOST || run.outcome() == Outcome.STOPPED));
+    }
+
+    /** Decides about the due times that passed since the last decision, as the options say. */
+    private void decidePassed(Sweep sweep, Instant now) {
+        if (options.missedRuns() == MissedRuns.ALL || isOnTime(sweep, now)) {
+            sweep.decide(now, MAX_OVERDUE, MISSED);
+            return;
+        }
+        Optional<Instant> latest = sweep.latestPassed();
+        boolean isStrict = options.missedRuns() == MissedRuns.SKIP;
+        sweep.skipOverdue(due -> (isStrict && isMissed(due, now)) || (latest.isPresent() && schedule.has(due)), MISSED);
+        sweep.decide(now, isStrict && latest.filter(due -> isMissed(due, now)).isPresent() ? 0 : 1, MISSED);
+    }
+
+    /**
+     * Returns whether due times have passed although the job was not away. If the job advanced a moment ago, the clock
+     * of the instance before is behind.
+     */
+    private boolean isOnTime(Sweep sweep, Instant now) {
+        Optional<Instant> oldest = sweep.oldestPassed();
+        if (oldest.isEmpty() || isMissed(oldest.get(), now)) {
+            return false;
+        }
+        Instant recently = now.minus(SHORT_DELAY);
+        Instant served = servedAt;
+        if (oldest.get().isAfter(recently)) {
+            return true;
+        }
+        return served != null
+                && sweep.hadLatestTurn()
+                && !served.isAfter(now)
+                && schedule.after(served).filter(due -> !due.isAfter(recently)).isEmpty();
+    }
+
+    private boolean isMissed(Instant dueAt, Instant now) {
+        return Duration.between(dueAt, now).compareTo(options.tolerance()) > 0;
+    }
+}

@@ -1,0 +1,39 @@
+package io.quorate.job;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * Due times at all multiples of an interval.
+ *
+ * @param interval whole milliseconds
+ */
+public record FixedInterval(Duration interval) implements Schedule {
+
+    private static final Duration SHORTEST = Duration.ofSeconds(1);
+    private static final Duration LONGEST = Duration.ofDays(36_500);
+
+    /** Checks the range. */
+    public FixedInterval {
+        if (interval.compareTo(SHORTEST) < 0 || interval.compareTo(LONGEST) > 0) {
+            throw new IllegalArgumentException("the interval of a schedule must be between " + SHORTEST + " and "
+                    + LONGEST + ", but is " + interval);
+        }
+        if (interval.toNanosPart() % 1_000_000 != 0) {
+            throw new IllegalArgumentException(
+                    "the interval of a schedule must be whole milliseconds, but is " + interval);
+        }
+    }
+
+    @Override
+    public Optional<Instant> next(Instant after) {
+        long millis = interval.toMillis();
+        return Optional.of(Instant.ofEpochMilli((Math.floorDiv(after.toEpochMilli(), millis) + 1) * millis));
+    }
+
+    @Override
+    public String toString() {
+        return "every " + interval;
+    }
+}

@@ -1,0 +1,29 @@
+package io.quorate.job;
+
+import io.quorate.recipe.Projection;
+import io.quorate.spi.WatchBatch;
+import java.util.List;
+import java.util.Optional;
+
+/** Computes what users see of a job from its entry. If that cannot be read, the last state remains. */
+public final class JobProjection implements Projection<JobSnapshot> {
+
+    static final JobSnapshot NOTHING = new JobSnapshot(0, Optional.empty(), Optional.empty(), List.of());
+
+    private JobSnapshot latest = NOTHING;
+
+    @Override
+    public JobSnapshot empty() {
+        return NOTHING;
+    }
+
+    @Override
+    public JobSnapshot apply(WatchBatch batch) {
+        SeenEntry.entryIn(batch)
+                .ifPresent(entry -> JobRecord.read(entry)
+                        .map(record -> record.snapshot(entry.modRevision()))
+                        .filter(snapshot -> !snapshot.equals(latest))
+                        .ifPresent(snapshot -> latest = snapshot));
+        return latest;
+    }
+}

@@ -1,0 +1,106 @@
+package io.quorate.job;
+
+import io.quorate.recipe.Timer;
+import io.quorate.job.DueTimes.Runner;
+import io.quorate.internal.EscapingLogger;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+
+/**
+ * The work of an instance between its turns: it corrects the record of its own runs, and adds the due times that only
+ * its schedule has. If all instances have the same schedule, it sends nothing. Confined to the flow of the job.
+ */
+final class Standby {
+
+    private static final Logger log = EscapingLogger.of(Standby.class);
+
+    /** Bounds the rate of writes, even if more schedules are deployed than the entry keeps. */
+    private static final Duration PAUSE = Duration.ofMillis(100);
+
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+    private final Job job;
+    private final BooleanSupplier hasTurn;
+    private final Timer timer;
+    private long advances;
+    private boolean isBusy;
+    private boolean isFailing;
+
+    Standby(Job job, BooleanSupplier hasTurn) {
+        this.job = job;
+        this.hasTurn = hasTurn;
+        this.timer = new Timer(job.context(), job.serialExecutor());
+    }
+
+    /** Notes the time if the job has advanced since the last call. */
+    void noteAdvances(Instant now) {
+        long seen = job.entry().seen().advances();
+        if (seen != advances) {
+            advances = seen;
+            job.dueTimes().served(now);
+        }
+    }
+
+    /** Called when the entry has changed, a turn has ended, or a due time may have come. */
+    void look() {
+        Optional<JobRecord> record =
+                job.entry().seen().entry().flatMap(JobRecord::read).filter(JobRecord::hasBegun);
+        if (record.isEmpty() || job.entry().isClosed()) {
+            return;
+        }
+        try {
+            Instant now = job.now();
+            noteAdvances(now);
+            if (!isBusy && !hasTurn.getAsBoolean()) {
+                look(record.get(), now);
+            }
+            isFailing = false;
+        } catch (RuntimeException e) {
+            if (!isFailing) {
+                log.error("The schedule or the clock of scheduled job '{}' failed", job.name(), e);
+            }
+            isFailing = true;
+            if (!isBusy) {
+                timer.set(RETRY_DELAY, this::look);
+            }
+        }
+    }
+
+    private void look(JobRecord record, Instant now) {
+        timer.cancel();
+        if (!amended(record).equals(record)) {
+            isBusy = true;
+            job.entry()
+                    .amend(this::amended)
+                    .whenComplete((done, failure) ->
+                            job.serialExecutor().execute(() -> resumeAfter(failure == null ? PAUSE : RETRY_DELAY)));
+        } else if (job.dueTimes().hasOtherSchedule(record, now)) {
+            timer.set(Job.waitFor(job.schedule().after(now), now), this::look);
+        }
+    }
+
+    private JobRecord amended(JobRecord record) {
+        JobRecord corrected = job.corrections().applyTo(record);
+        // An instance that has closed the job must not add due times of a schedule that is no longer deployed.
+        return job.entry().isClosed() || hasTurn.getAsBoolean()
+                ? corrected
+                : job.dueTimes().offer(corrected, new Runner(job.instance(), 0), job.now());
+    }
+
+    private void resumeAfter(Duration delay) {
+        if (!job.entry().isClosed()) {
+            timer.set(delay, () -> {
+                isBusy = false;
+                look();
+            });
+        }
+    }
+
+    /** Stops the timer. */
+    void close() {
+        timer.cancel();
+    }
+}

@@ -1,0 +1,162 @@
+package io.quorate.job;
+
+import io.quorate.job.DueTimes.Runner;
+import io.quorate.job.JobSnapshot.Outcome;
+import io.quorate.job.JobSnapshot.Run;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Moves the cursor of an instance's schedule forward in one record. Each due time on the way is kept or skipped. */
+final class Sweep {
+
+    private final DeployedSchedule schedule;
+    private final Runner runner;
+    private final Instant now;
+    private final Optional<Cursor> own;
+    private final boolean hadLatestTurn;
+    private final Instant since;
+    private JobRecord record;
+    private Instant beginning;
+    private Instant position;
+
+    Sweep(DeployedSchedule schedule, JobRecord record, Runner runner, Instant now) {
+        this.schedule = schedule;
+        this.record = record;
+        this.runner = runner;
+        this.now = now;
+        this.own = schedule.cursorIn(record);
+        own.ifPresent(cursor -> schedule.saw(cursor, now));
+        this.since = schedule.since(now);
+        if (record.cursors().isEmpty()) {
+            this.hadLatestTurn = fitsNextDueTime(record, schedule);
+            this.position = hadLatestTurn || record.decidedUntil().isAfter(since) ? record.decidedUntil() : since;
+        } else {
+            this.hadLatestTurn = own.equals(Optional.of(record.cursors().get(0)));
+            this.position = own.map(Cursor::decidedUntil).orElse(since);
+        }
+        this.beginning = own.map(Cursor::beginning).orElse(hadLatestTurn ? Instant.MIN : position);
+    }
+
+    /** Recognises the schedule of a record without cursors, which is new or comes from an earlier release. */
+    private static boolean fitsNextDueTime(JobRecord record, DeployedSchedule schedule) {
+        Optional<Instant> next = record.nextDueAt().filter(record.decidedUntil()::isBefore);
+        return next.isEmpty() || next.equals(schedule.after(record.decidedUntil()));
+    }
+
+    /** Returns whether the instance of the latest turn had this schedule. */
+    boolean hadLatestTurn() {
+        return hadLatestTurn;
+    }
+
+    /** Returns the first undecided due time, if it has passed. */
+    Optional<Instant> oldestPassed() {
+        return schedule.after(position).filter(due -> !due.isAfter(now));
+    }
+
+    /** Returns the last undecided due time that has passed. */
+    Optional<Instant> latestPassed() {
+        return schedule.latest(position, now, 1).stream().findFirst();
+    }
+
+    /** Skips the due times that must not run, whatever the options say. */
+    void skipUnserved() {
+        if (since.isBefore(beginning)) {
+            // This instance started first, but a later one created the cursor.
+            Instant resumeAt = position;
+            position = since;
+            decide(beginning, 0, "it passed while the schedule was being deployed");
+            position = resumeAt;
+            beginning = since;
+        }
+        if (!hadLatestTurn) {
+            // The job ran with another schedule before this instance started, as before a rollback.
+            decide(since, 0, "no instance had this schedule");
+        }
+        record.resumedAt().ifPresent(end -> decide(end, 0, "the job was paused"));
+        decide(record.decidedUntil(), 0, "an instance with another schedule had passed it");
+    }
+
+    /** Keeps the latest of the undecided due times up to an instant, and skips the others. */
+    void decide(Instant until, int kept, String reason) {
+        List<Instant> passed = schedule.latest(position, until, DueTimes.MAX_OVERDUE + 1);
+        if (passed.isEmpty()) {
+            return;
+        }
+        Instant first = schedule.after(position).orElseThrow();
+        position = passed.get(passed.size() - 1);
+        // Two schedules may share a due time.
+        List<Instant> open = new ArrayList<>(passed);
+        if (first.isBefore(passed.get(0))) {
+            open.add(0, first);
+        }
+        open.removeIf(record::accountsFor);
+        int room = Math.max(
+                0, Math.min(kept, DueTimes.MAX_OVERDUE - record.overdue().size()));
+        int skipped = Math.max(0, open.size() - room);
+        if (skipped > 0) {
+            skip(open.get(0), open.get(skipped - 1), reason);
+        }
+        List<Instant> overdue = new ArrayList<>(record.overdue());
+        overdue.addAll(open.subList(skipped, open.size()));
+        record = record.withOverdue(overdue);
+        if (position.isAfter(record.decidedUntil())) {
+            record = record.withDecidedUntil(position);
+        }
+    }
+
+    /** Skips some of the due times that wait for their run, but none that waits for a repetition. */
+    void skipOverdue(Predicate<Instant> isSkipped, String reason) {
+        List<Instant> skipped = record.overdue().stream()
+                .filter(due -> isSkipped.test(due) && !DueTimes.isRepeated(record, due))
+                .sorted()
+                .toList();
+        if (!skipped.isEmpty()) {
+            record = record.withOverdue(record.overdue().stream()
+                    .filter(due -> !skipped.contains(due))
+                    .toList());
+            skip(skipped.get(0), skipped.get(skipped.size() - 1), reason);
+        }
+    }
+
+    private void skip(Instant first, Instant last, String reason) {
+        record = record.withRun(
+                new Run(first, last, Outcome.SKIPPED, runner.instance(), runner.token(), now, Duration.ZERO, reason));
+    }
+
+    /** Returns the record for the instance that has the turn: its cursor is the first. */
+    JobRecord finishInTurn() {
+        List<Cursor> others = new ArrayList<>(record.cursors());
+        own.ifPresent(others::remove);
+        if (!hadLatestTurn && !others.isEmpty()) {
+            Cursor former = others.get(0);
+            Optional<Instant> missed =
+                    former.next().filter(due -> due.isBefore(schedule.started(now)) && !record.accountsFor(due));
+            if (missed.isPresent()) {
+                skip(missed.get(), missed.get(), "the schedule was changed before an instance could run it");
+                others.set(0, former.withoutNext());
+            }
+        }
+        return withCursorAt(0, others);
+    }
+
+    /** Returns the record for an instance that waits for its turn. */
+    JobRecord finishWaiting() {
+        if (own.filter(cursor -> cursor.decidedUntil().equals(position)
+                        && cursor.beginning().equals(beginning))
+                .isPresent()) {
+            return record;
+        }
+        List<Cursor> others = new ArrayList<>(record.cursors());
+        own.ifPresent(others::remove);
+        return withCursorAt(1, others);
+    }
+
+    private JobRecord withCursorAt(int index, List<Cursor> others) {
+        others.add(index, schedule.cursorAt(beginning, position));
+        return record.withCursors(others.subList(0, Math.min(others.size(), JobRecord.MAX_CURSORS)));
+    }
+}

@@ -1,0 +1,302 @@
+package io.quorate.leader;
+
+import io.quorate.AccessDeniedException;
+import io.quorate.CommitFailedException;
+import io.quorate.Entry;
+import io.quorate.InvalidKeyException;
+import io.quorate.Key;
+import io.quorate.QuorateException;
+import io.quorate.SessionClosedException;
+import io.quorate.Subscription;
+import io.quorate.TooLargeException;
+import io.quorate.lease.Acquisition;
+import io.quorate.recipe.Backoff;
+import io.quorate.lease.Claim;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.Failures;
+import io.quorate.lease.GrantRule;
+import io.quorate.lease.Ownership;
+import io.quorate.lease.TicketNote;
+import io.quorate.lease.Contender;
+import io.quorate.lease.Lease.LossCause;
+import io.quorate.lease.Lease.SuspensionPolicy;
+import io.quorate.lease.QueueView;
+import io.quorate.spi.Listing;
+import io.quorate.spi.Read;
+import io.quorate.spi.Session;
+import io.quorate.spi.Ticker;
+import io.quorate.spi.TicketName;
+import io.quorate.internal.EscapingLogger;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Brings one candidate into the queue, again after each term. It takes a ticket and waits for the turn. Attempts that fail are repeated after
+ * growing pauses. The {@link Listener} decides how long the candidate leads, and whether it joins the queue again.
+ *
+ * <p>Confined to the candidate's serial flow of events, to which it forwards everything that happens on other threads.
+ */
+public final class Candidacy {
+
+    /** The candidate. Its flow of events makes the calls. */
+    interface Listener {
+
+        /** The candidate leads. It is responsible for the release of the ownership. */
+        void elected(Ownership ownership);
+
+        /** A term is over. It may be one for which {@link #elected} was not called. */
+        void ended(long term, LossCause cause);
+
+        /** An attempt failed, and another one follows. */
+        void retrying(QuorateException failure);
+
+        /** No further attempt can help. */
+        void failed(QuorateException cause);
+
+        /** There will be no further session. */
+        void clientClosed();
+    }
+
+    /** The label of a candidate's ticket. */
+    private static final String LABEL = "c";
+
+    private static final Logger log = EscapingLogger.of(Candidacy.class);
+
+    private final RecipeContext context;
+    private final String what;
+    private final Claim claim;
+    private final Backoff backoff;
+    private final Executor serialExecutor;
+    private final Listener listener;
+    private final LeadershipObservation observation;
+    private volatile @Nullable Attempt current;
+    private Subscription pause = () -> {};
+
+    /**
+     * Creates a candidacy that has not joined the queue.
+     *
+     * @param what the leadership in words, for messages
+     * @param address the address that the candidate announces
+     * @param serialExecutor the candidate's serial flow of events
+     */
+    Candidacy(
+            RecipeContext context,
+            String what,
+            String name,
+            Key queue,
+            Optional<String> address,
+            SuspensionPolicy policy,
+            Backoff backoff,
+            Executor serialExecutor,
+            Listener listener) {
+        this.context = context;
+        this.what = what;
+        this.claim = new Claim(
+                name,
+                what,
+                List.of(queue),
+                LABEL,
+                new TicketNote(context.ownerName(), address, false).toBytes(),
+                GrantRule.FIRST_ONLY,
+                null,
+                policy);
+        this.backoff = backoff;
+        this.serialExecutor = serialExecutor;
+        this.listener = listener;
+        this.observation = new LeadershipObservation(name, context);
+    }
+
+    /** Takes a place at the end of the queue. */
+    void enter() {
+        Attempt attempt = new Attempt();
+        current = attempt;
+        attempt.begin();
+    }
+
+    /** Takes a place at the end of the queue after a pause. */
+    void enterAfter(Duration delay) {
+        Attempt attempt = new Attempt();
+        current = attempt;
+        repeatAfter(delay, attempt);
+    }
+
+    /** Leaves the queue. Has no effect on a term. */
+    void leave() {
+        Attempt left = current;
+        current = null;
+        pause.close();
+        if (left != null) {
+            left.cancel();
+        }
+    }
+
+    /** Returns whether the place is taken and others are ahead. Callable by any thread. */
+    boolean isWaiting() {
+        Attempt attempt = current;
+        return attempt != null && attempt.isWaiting();
+    }
+
+    /** Returns what is known about the reason for not leading, in words. Callable by any thread. */
+    String whyNotYet() {
+        Attempt attempt = current;
+        return attempt == null ? "it is not in the queue" : attempt.whyNotYet();
+    }
+
+    /** Reads the queue. Callable by any thread; the future completes on the event loop. */
+    CompletableFuture<QueueView> view() {
+        return context.call(session -> session.list(claim.queues().get(0), Listing.Content.ENTRIES, Read.SYNCED)
+                        .thenApply(listing -> view(listing.entries())));
+    }
+
+    private static QueueView view(List<Entry> entries) {
+        List<Contender> candidates = entries.stream()
+                .filter(entry -> TicketName.isReserved(entry.key().name()))
+                .map(Candidacy::contender)
+                .toList();
+        int leaders = Math.min(1, candidates.size());
+        return new QueueView(candidates.subList(0, leaders), candidates.subList(leaders, candidates.size()));
+    }
+
+    /** Reads the ticket of a candidate. */
+    public static Contender contender(Entry ticket) {
+        return TicketNote.contender(ticket, Contender.Mode.EXCLUSIVE, 1);
+    }
+
+    private void repeatAfter(Duration delay, Attempt attempt) {
+        pause = context.schedule(delay, () -> serialExecutor.execute(() -> {
+                    if (current == attempt) {
+                        enter();
+                    }
+                }));
+    }
+
+    private void elected(Attempt attempt, Ownership ownership) {
+        if (current != attempt) {
+            ownership.closeAsync();
+            return;
+        }
+        backoff.reset();
+        if (!ownership.isHeld()) {
+            // Lost before the candidate learned of the term.
+            enter();
+            return;
+        }
+        attempt.observe(observation);
+        observation.acquired(ownership.token());
+        listener.elected(ownership);
+    }
+
+    private void ended(Attempt attempt, long term, LossCause cause) {
+        if (attempt.observed) {
+            observation.ended(term, cause);
+        }
+        listener.ended(term, cause);
+    }
+
+    private void failed(Attempt attempt, QuorateException failure) {
+        if (current != attempt) {
+            return;
+        }
+        if (context.isClosed()) {
+            current = null;
+            listener.clientClosed();
+            return;
+        }
+        if (isFinal(failure)) {
+            current = null;
+            log.error(
+                    "The candidacy for {} failed for good: {}; remove the cause and create another",
+                    what,
+                    failure.getMessage());
+            log.debug("The candidacy for {} failed for good", what, failure);
+            observation.failed(failure);
+            listener.failed(failure);
+            return;
+        }
+        Duration delay = backoff.next();
+        log.warn("The candidacy for {} is repeated in {} ms: {}", what, delay.toMillis(), failure.getMessage());
+        log.debug("The candidacy for {} failed", what, failure);
+        observation.retrying(failure, delay);
+        listener.retrying(failure);
+        repeatAfter(delay, attempt);
+    }
+
+    /** Returns whether every repetition would fail as well. */
+    private static boolean isFinal(QuorateException failure) {
+        return failure instanceof AccessDeniedException
+                || failure instanceof InvalidKeyException
+                || failure instanceof SessionClosedException
+                || failure instanceof TooLargeException
+                || CommitFailedException.Reason.PARENT_IS_OWNED.isReasonOf(failure);
+    }
+
+    /** One place in the queue, from the request for it to the end of the term. */
+    private final class Attempt implements Acquisition.Observer {
+
+        private final Acquisition<Ownership> acquisition;
+        private CompletableFuture<Ownership> result = new CompletableFuture<>();
+        private volatile @Nullable Ticker ticker;
+        private volatile long begunNanos;
+        private boolean observed;
+
+        Attempt() {
+            this.acquisition = new Acquisition<>(
+                    context,
+                    claim,
+                    false,
+                    context.callbackExecutor(),
+                    Runnable::run,
+                    this,
+                    ownerships -> ownerships.orElseThrow().get(0));
+        }
+
+        void begin() {
+            result = acquisition.begin();
+            result.whenComplete((ownership, failure) -> serialExecutor.execute(() -> {
+                if (ownership != null) {
+                    elected(this, ownership);
+                } else {
+                    failed(this, Failures.of(failure));
+                }
+            }));
+        }
+
+        void cancel() {
+            result.cancel(false);
+        }
+
+        boolean isWaiting() {
+            return acquisition.isWaiting();
+        }
+
+        String whyNotYet() {
+            return acquisition.whyNotYet();
+        }
+
+        void observe(LeadershipObservation told) {
+            Ticker clock = ticker;
+            observed = true;
+            if (clock != null) {
+                told.queued(clock, begunNanos);
+            }
+        }
+
+        @Override
+        public void began(Session session) {
+            if (ticker == null) {
+                begunNanos = session.ticker().nanos();
+                ticker = session.ticker();
+            }
+        }
+
+        @Override
+        public void ended(long term, LossCause cause) {
+            serialExecutor.execute(() -> Candidacy.this.ended(this, term, cause));
+        }
+    }
+}

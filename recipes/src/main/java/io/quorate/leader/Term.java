@@ -1,0 +1,124 @@
+package io.quorate.leader;
+import io.quorate.recipe.Listeners;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.Guard;
+import io.quorate.Subscription;
+import io.quorate.lease.Ownership;
+import io.quorate.lease.Lease;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/** An ownership as a leader sees it. */
+public class Term implements Leadership {
+
+    private final Ownership ownership;
+    private final Listeners<Long> stop;
+    private final Listeners<LossCause> loss;
+    private final Consumer<Term> stepDown;
+
+    /**
+     * Creates the term of an ownership.
+     *
+     * @param what the candidate in words, for the log
+     * @param callbacks the serial executor of the candidate's callbacks
+     * @param stepDown gives up a term of the candidate
+     */
+    Term(Ownership ownership, String what, Executor callbacks, Consumer<Term> stepDown) {
+        this.ownership = ownership;
+        this.stop = new Listeners<>(what, callbacks);
+        this.loss = new Listeners<>(what, callbacks);
+        this.stepDown = stepDown;
+    }
+
+    /** Creates another view of a term, which ends with it. */
+    protected Term(Term other) {
+        this.ownership = other.ownership;
+        this.stop = other.stop;
+        this.loss = other.loss;
+        this.stepDown = view -> other.stepDown();
+    }
+
+    /** Tells everything that works under this term to stop. */
+    void stop() {
+        stop.complete(token());
+    }
+
+    /** Tells that the term is over. The ownership has ended before. */
+    void ended(LossCause cause) {
+        stop();
+        if (cause != LossCause.RELEASED) {
+            loss.complete(cause);
+        }
+    }
+
+    /** Gives the leadership back; see {@link Ownership#closeAsync()}. */
+    CompletableFuture<Void> release() {
+        return ownership.closeAsync();
+    }
+
+    @Override
+    public boolean shouldStop() {
+        return stop.state() != null || !isHeld();
+    }
+
+    @Override
+    public Subscription onStop(Runnable callback) {
+        requireNonNull(callback, "callback");
+        return stop.add(term -> callback.run());
+    }
+
+    @Override
+    public void stepDown() {
+        stepDown.accept(this);
+    }
+
+    @Override
+    public long token() {
+        return ownership.token();
+    }
+
+    @Override
+    public Lease.State state() {
+        return ownership.state();
+    }
+
+    @Override
+    public boolean isHeld() {
+        return ownership.isHeld();
+    }
+
+    @Override
+    public void ensureHeld() {
+        ownership.ensureHeld();
+    }
+
+    @Override
+    public void ensureHeld(Duration atLeast) {
+        ownership.ensureHeld(atLeast);
+    }
+
+    @Override
+    public Duration remaining() {
+        return ownership.remaining();
+    }
+
+    @Override
+    public Guard guard() {
+        return ownership.guard();
+    }
+
+    @Override
+    public Subscription onLost(Consumer<LossCause> callback) {
+        requireNonNull(callback, "callback");
+        return loss.add(callback);
+    }
+
+    @Override
+    public String toString() {
+        return ownership.toString();
+    }
+}

@@ -1,0 +1,103 @@
+package io.quorate.lease;
+
+import io.quorate.BackendUnavailableException;
+import io.quorate.TimeoutExceededException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Something that can be acquired, by waiting in a fair queue or by trying once.
+ *
+ * <p>Each acquisition returns its own lease; this object holds nothing. After a timeout, an interrupt or a cancellation, the client removes its
+ * ticket from the queue and repeats that until it succeeds or the session ends. Waiters survive a lost connection. If their session ends, they
+ * join the queue again with the next one.
+ *
+ * <p>Safe for use by many threads. Blocking methods must not be called on an event loop and throw {@link IllegalStateException} there. The
+ * callbacks of leases do not run on one.
+ *
+ * @param <L> the lease
+ */
+public interface Acquirable<L extends LockLease> {
+
+    /**
+     * Acquires it, waiting as long as it takes.
+     *
+     * @throws InterruptedException if the thread is interrupted while it waits
+     * @throws BackendUnavailableException if no session could be opened
+     */
+    L acquire() throws InterruptedException;
+
+    /**
+     * Acquires it, waiting at most for the given time. It returns within that time, even if the backend is down.
+     *
+     * @param atMost how long to wait, the round trip to the backend included; zero or less times out even if it is free, see
+     *     {@link #tryAcquire()} for an attempt that does not queue up
+     * @throws InterruptedException if the thread is interrupted while it waits
+     * @throws TimeoutExceededException if the time is over; the message says whether others held it or the backend was away
+     * @throws BackendUnavailableException if no session could be opened
+     */
+    L acquire(Duration atMost) throws InterruptedException;
+
+    /**
+     * Acquires it if it is free. If it is not, this takes one round trip and no write.
+     *
+     * @return the lease, or empty if others hold it or wait for it
+     * @throws InterruptedException if the thread is interrupted while it waits for the answer
+     * @throws TimeoutExceededException if the backend did not answer within the operation timeout of the client
+     * @throws BackendUnavailableException if no session could be opened
+     */
+    Optional<L> tryAcquire() throws InterruptedException;
+
+    /**
+     * Acquires it, waiting at most for the given time, and returns empty if that was not enough. Use {@link #acquire(Duration)} to
+     * learn whether others held it or the backend did not answer.
+     *
+     * @throws InterruptedException if the thread is interrupted while it waits
+     * @throws BackendUnavailableException if no session could be opened
+     */
+    default Optional<L> tryAcquire(Duration atMost) throws InterruptedException {
+        try {
+            return Optional.of(acquire(atMost));
+        } catch (TimeoutExceededException e) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Acquires it, runs the task on this thread, and releases it, whether the task returns or throws.
+     *
+     * @param atMost how long to wait, as for {@link #acquire(Duration)}
+     * @param task gets the lease, for its token and its guard
+     * @throws InterruptedException if the thread is interrupted while it waits; the task has not begun then
+     * @throws TimeoutExceededException if the time is over; the task has not begun then
+     * @throws BackendUnavailableException if no session could be opened
+     */
+    default void run(Duration atMost, Consumer<? super L> task) throws InterruptedException {
+        try (L lease = acquire(atMost)) {
+            task.accept(lease);
+        }
+    }
+
+    /** Acquires it, calls the task, and releases it, as {@link #run} does. Returns the result of the task. */
+    default <T extends @Nullable Object> T call(Duration atMost, Function<? super L, T> task)
+            throws InterruptedException {
+        try (L lease = acquire(atMost)) {
+            return task.apply(lease);
+        }
+    }
+
+    /**
+     * Acquires it without blocking. The future completes on the callback executor of the client.
+     *
+     * <p>To give up, complete this very future by other means, such as {@code cancel} or {@code orTimeout}. Nothing of the attempt remains then. A future
+     * that is derived from it does not have this effect.
+     */
+    CompletableFuture<L> acquireAsync();
+
+    /** Acquires it without blocking if it is free, as {@link #tryAcquire()} does. The future behaves like that of {@link #acquireAsync()}. */
+    CompletableFuture<Optional<L>> tryAcquireAsync();
+}

@@ -1,0 +1,428 @@
+package io.quorate.lease;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.CallbackExecutor;
+import io.quorate.recipe.Failures;
+
+import io.quorate.Key;
+import io.quorate.QuorateException;
+import io.quorate.SessionExpiredException;
+import io.quorate.lease.Lease.LossCause;
+import io.quorate.spi.Session;
+import io.quorate.spi.SessionState;
+import io.quorate.spi.Ticket;
+import io.quorate.internal.EscapingLogger;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * One attempt to own something, from the request to the grant.
+ *
+ * <p>The user may complete the future of {@link #begin()} at any time, for example by cancelling it or with a timeout. The attempt then removes its
+ * tickets from the backend, and gives back a grant that comes too late.
+ *
+ * <p>An attempt outlives the session on which it began. Nothing was granted yet, so nothing is lost if it joins the queues again on the next session.
+ *
+ * @param <T> what the user gets
+ */
+public final class Acquisition<T> {
+
+    private static final Logger log = EscapingLogger.of(Acquisition.class);
+
+    /** Observes one acquisition attempt. Methods run on the event loop, except for the last call, which may come from any thread. */
+    public interface Observer {
+
+        /** Ignores everything. */
+        Observer NONE = new Observer() {};
+
+        /** The attempt has a session, whose ticker measures its time. Called again for each further session. */
+        default void began(Session session) {}
+
+        /**
+         * The turn has come.
+         *
+         * @param others how many other tickets the session knows in the queue
+         */
+        default void granted(Ownership ownership, int others) {}
+
+        /** The lease was lost or released. Called once. */
+        default void ended(long token, LossCause cause) {}
+
+        /** The attempt is over without a grant. */
+        default void notGranted() {}
+    }
+
+    private final RecipeContext context;
+    private final Claim claim;
+    private final boolean onlyAtOnce;
+    private final Executor callbacks;
+    private final Executor completion;
+    private final Observer observer;
+    private final Function<Optional<List<Ownership>>, T> toResult;
+    private final CompletableFuture<T> result = new CompletableFuture<>();
+    private volatile @Nullable Round round;
+    private volatile boolean queued;
+
+    /** Whether the result is, or is about to be, a grant. */
+    private volatile boolean delivered;
+
+    /** Whether a lease of this client is ahead. */
+    private volatile boolean heldHere;
+
+    /**
+     * Creates an attempt; {@link #begin()} makes it.
+     *
+     * @param onlyAtOnce whether to give up instead of waiting
+     * @param callbacks runs the callbacks of the lease
+     * @param completion completes the result, and with it everything that the user made dependent on it
+     * @param toResult makes the result of the ownerships, one for each queue; of nothing if the attempt has given up instead of waiting
+     */
+    public Acquisition(
+            RecipeContext context,
+            Claim claim,
+            boolean onlyAtOnce,
+            Executor callbacks,
+            Executor completion,
+            Observer observer,
+            Function<Optional<List<Ownership>>, T> toResult) {
+        this.context = context;
+        this.claim = claim;
+        this.onlyAtOnce = onlyAtOnce;
+        this.callbacks = callbacks;
+        this.completion = completion;
+        this.observer = observer;
+        this.toResult = toResult;
+    }
+
+    /** Makes the attempt and returns the result. */
+    public CompletableFuture<T> begin() {
+        result.whenComplete((value, failure) -> {
+            if (!delivered) {
+                observer.notGranted();
+                end();
+            }
+        });
+        attempt();
+        return result;
+    }
+
+    /** Returns whether the attempt has its place in the queue, and others are ahead. */
+    public boolean isWaiting() {
+        Round current = round;
+        return current != null && queued && current.live.session().state() == SessionState.CONNECTED;
+    }
+
+    /** Returns what is known about the reason why there is no result yet, in words. */
+    public String whyNotYet() {
+        Round current = round;
+        if (current == null) {
+            return "the backend did not answer";
+        }
+        return switch (current.live.session().state()) {
+            case CONNECTED -> queued ? whoIsAhead() : "the backend did not answer";
+            case SUSPENDED -> "the connection to the backend is lost";
+            case EXPIRED, CLOSED -> "the session has ended and no new one could be opened";
+        };
+    }
+
+    private String whoIsAhead() {
+        return heldHere
+                ? "another lease of this client is ahead; leases are not re-entrant, a lock's asJavaLock() is"
+                : "others hold it or wait for it";
+    }
+
+    /** The attempt on one session: a place in each queue. Confined to the event loop. */
+    private final class Round {
+
+        private final SessionQueues live;
+        private final List<Part> parts;
+        private boolean over;
+
+        /** Whether the user has the ownerships, and their end was not reported. */
+        private final AtomicBoolean held = new AtomicBoolean();
+
+        Round(SessionQueues live) {
+            this.live = live;
+            this.parts = new ArrayList<>(claim.queues().size());
+            for (Key queue : claim.queues()) {
+                parts.add(new Part(queue));
+            }
+        }
+
+        /** The place in one queue. */
+        private final class Part extends Waiter {
+
+            private @Nullable Ownership ownership;
+
+            Part(Key queue) {
+                super(queue, claim.rule());
+            }
+
+            @Override
+            void hasToWait() {
+                heldHere |= live.isHeldHere(queue);
+                queued = true;
+                if (onlyAtOnce) {
+                    nothing();
+                }
+            }
+
+            @Override
+            Ownership own(Ticket granted) {
+                return new Ownership(
+                        claim.what(),
+                        live.session(),
+                        granted,
+                        claim.policy(),
+                        callbacks,
+                        cause -> ended(granted, cause));
+            }
+
+            @Override
+            void granted(Ownership granted) {
+                ownership = granted;
+                if (over) {
+                    release();
+                    return;
+                }
+                List<Ownership> all = grantedSoFar();
+                if (all.size() == parts.size()) {
+                    allGranted(all);
+                }
+            }
+
+            void release() {
+                Ownership granted = ownership;
+                if (granted != null) {
+                    granted.closeAsync();
+                }
+            }
+
+            @Override
+            void removed() {
+                if (giveUp()) {
+                    attempt();
+                }
+            }
+
+            @Override
+            void failed(QuorateException cause) {
+                if (giveUp()) {
+                    endedBy(cause);
+                }
+            }
+        }
+
+        /** Returns the ownerships in the order of the queues. */
+        private List<Ownership> grantedSoFar() {
+            List<Ownership> granted = new ArrayList<>(parts.size());
+            for (Part part : parts) {
+                if (part.ownership != null) {
+                    granted.add(part.ownership);
+                }
+            }
+            return granted;
+        }
+
+        private void allGranted(List<Ownership> all) {
+            if (areHeld(all)) {
+                over = true;
+                held.set(true);
+                observer.granted(all.get(0), othersInQueue());
+                complete(all);
+            } else if (giveUp()) {
+                // One of them was lost during the wait for the others.
+                attempt();
+            }
+        }
+
+        private int othersInQueue() {
+            int size = 0;
+            for (Part part : parts) {
+                size = Math.max(size, live.sizeOf(part.queue));
+            }
+            return Math.max(0, size - 1);
+        }
+
+        /** Several ownerships are one lease, which ends with the first of them. */
+        private void ended(Ticket ticket, LossCause cause) {
+            if (held.compareAndSet(true, false)) {
+                if (cause != LossCause.RELEASED && cause != LossCause.SESSION_CLOSED) {
+                    log.warn("Lost {} under token {}: {}", claim.what(), ticket.revision(), cause.description());
+                }
+                observer.ended(ticket.revision(), cause);
+            }
+        }
+
+        /** The user has a result, or wants none: gives back whatever the user does not have. */
+        void end() {
+            if (!giveUp() && result.isCompletedExceptionally()) {
+                parts.forEach(Part::release);
+            }
+        }
+
+        /** Leaves all queues and gives back what is owned. Returns false if the round was over before. */
+        boolean giveUp() {
+            boolean first = !over;
+            over = true;
+            if (first) {
+                parts.forEach(part -> live.leave(part));
+                parts.forEach(Part::release);
+            }
+            return first;
+        }
+    }
+
+    /** Completes the result with a grant, or gives the grant back: one that cannot be delivered would keep all others waiting. */
+    private void complete(List<Ownership> all) {
+        CallbackExecutor.deliver(completion, claim.what(), () -> deliver(all), refusal -> giveBack(all, refusal));
+    }
+
+    private void deliver(List<Ownership> all) {
+        try {
+            if (!areHeld(all)) {
+                // Lost on its way to the user, who asked for something to hold.
+                all.forEach(Ownership::closeAsync);
+                attempt();
+                return;
+            }
+            T grant = toResult.apply(Optional.of(all));
+            delivered = true;
+            if (!result.complete(grant)) {
+                // The caller gave up, or a try returned empty, just before the turn came.
+                all.forEach(Ownership::closeAsync);
+            }
+        } catch (Throwable e) {
+            giveBack(all, Failures.of(e));
+        }
+    }
+
+    private static boolean areHeld(List<Ownership> all) {
+        for (Ownership each : all) {
+            if (!each.isHeld()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Gives a grant back, and fails after that: a caller that tries again at once must not find its own ticket ahead. */
+    private void giveBack(List<Ownership> all, QuorateException cause) {
+        all.forEach(Ownership::closeAsync);
+        result.completeExceptionally(cause);
+    }
+
+    private void endedBy(QuorateException cause) {
+        if (cause instanceof SessionExpiredException) {
+            attempt();
+        } else {
+            fail(Failures.forUser(context, cause));
+        }
+    }
+
+    private void attempt() {
+        if (result.isDone()) {
+            return;
+        }
+        CompletableFuture<Session> session = context.session();
+        if (!session.isDone()) {
+            // A user who gives up before there is a session leaves nothing behind.
+            result.whenComplete((value, failure) -> session.cancel(false));
+        }
+        session.whenComplete((open, failure) -> {
+            if (open == null) {
+                fail(Failures.of(failure));
+                return;
+            }
+            try {
+                onEventLoop(open, () -> tryToBegin(open));
+            } catch (Throwable e) {
+                fail(Failures.of(e));
+            }
+        });
+    }
+
+    private void tryToBegin(Session session) {
+        try {
+            begin(ClientQueues.of(context, session));
+        } catch (Throwable e) {
+            endedBy(Failures.of(e));
+        }
+    }
+
+    private void begin(SessionQueues live) {
+        if (result.isDone()) {
+            return;
+        }
+        observer.began(live.session());
+        if (onlyAtOnce) {
+            // A look costs the backend no write. The answer is mostly no for clients that only try.
+            new TryAcquireCheck(live.session(), claim).begin().whenComplete((sharing, failure) -> {
+                if (sharing == null) {
+                    endedBy(Failures.of(failure));
+                } else if (sharing.isPresent()) {
+                    claim.queues().forEach(queue -> live.noteSharing(queue, sharing.get()));
+                    join(live);
+                } else {
+                    nothing();
+                }
+            });
+        } else {
+            join(live);
+        }
+    }
+
+    private void join(SessionQueues live) {
+        if (result.isDone()) {
+            return;
+        }
+        Round next = new Round(live);
+        queued = false;
+        heldHere = false;
+        round = next;
+        try {
+            QueueSetting setting = claim.setting();
+            if (setting != null) {
+                claim.queues().forEach(queue -> live.watchSetting(queue, setting));
+            }
+            live.join(next.parts, claim.label(), claim.note());
+        } catch (Throwable e) {
+            endedBy(Failures.of(e));
+            return;
+        }
+        if (result.isDone()) {
+            next.end();
+        }
+    }
+
+    private void nothing() {
+        CallbackExecutor.complete(completion, () -> result.complete(toResult.apply(Optional.empty())));
+    }
+
+    private void fail(QuorateException cause) {
+        CallbackExecutor.complete(completion, () -> result.completeExceptionally(cause));
+    }
+
+    private void end() {
+        Round current = round;
+        if (current != null) {
+            onEventLoop(current.live.session(), current::end);
+        }
+    }
+
+    private void onEventLoop(Session session, Runnable task) {
+        try {
+            session.eventLoop().execute(task);
+        } catch (RejectedExecutionException e) {
+            // That session has just ended; an attempt that still waits continues with the next one.
+            attempt();
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package io.quorate.lease;
+import io.quorate.QuorateListener;
+import io.quorate.internal.Printable;
+import java.time.Duration;
+
+import io.quorate.lease.Lease.LossCause;
+
+/** An event of a lock or a semaphore. A {@link QuorateListener} receives it. Later releases may add events. */
+public sealed interface LockEvent extends QuorateListener.Event {
+
+    /** Returns the {@linkplain QuorateListener.Event#familyOf family} of the name. */
+    String family();
+
+    @Override
+    default boolean isFrequent() {
+        return true;
+    }
+
+    /**
+     * The client holds a lock, or permits of a semaphore.
+     *
+     * @param token the fencing token of the lease
+     * @param waited the time since the call
+     * @param waiters the number of other contenders in the queue that this client knows of: its own ones, and those ahead of them
+     */
+    record Acquired(String family, long token, Duration waited, int waiters) implements LockEvent {
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
+
+    /**
+     * An attempt to get a lock ended without a lease: it timed out, was cancelled or failed, or the lock was taken.
+     *
+     * @param waited the time since the call
+     */
+    record NotAcquired(String family, Duration waited) implements LockEvent {
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
+
+    /**
+     * The holder gave a lock back.
+     *
+     * @param held the time since the grant
+     */
+    record Released(String family, long token, Duration held) implements LockEvent {
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
+
+    /**
+     * The client lost a lock that it had not given back.
+     *
+     * @param held the time since the grant
+     */
+    record Lost(String family, long token, Duration held, LossCause cause) implements LockEvent {
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
+}

@@ -1,0 +1,337 @@
+package io.quorate.lease;
+import io.quorate.recipe.Listeners;
+import io.quorate.recipe.Failures;
+import io.quorate.recipe.SerialExecutor;
+
+import static io.quorate.internal.Printable.printable;
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.Bytes;
+import io.quorate.Commit;
+import io.quorate.CommitResult;
+import io.quorate.Guard;
+import io.quorate.OwnershipLostException;
+import io.quorate.SessionClosedException;
+import io.quorate.Subscription;
+import io.quorate.lease.Lease.LossCause;
+import io.quorate.lease.Lease.SuspensionPolicy;
+import io.quorate.spi.Session;
+import io.quorate.spi.SessionState;
+import io.quorate.spi.Ticket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A granted ticket: the lease of a lock, and what all other leases and leaderships are made of.
+ *
+ * <p>The thread that first observes the end, such as a deadline that has passed or a deleted entry, sets its cause by one compare-and-set. It then
+ * calls the callbacks and gives the ticket back. Everything else happens on the session's event loop.
+ */
+public final class Ownership implements LockLease {
+
+    private final String what;
+    private final Session session;
+    private final Ticket ticket;
+    private final SuspensionPolicy policy;
+    private final Executor callbackExecutor;
+    private final Listeners<LossCause> loss;
+    private final Consumer<LossCause> onEnd;
+
+    /** Runs the callbacks one at a time. Created for the first of them, because most leases have none. */
+    private final AtomicReference<@Nullable SerialExecutor> callbacks = new AtomicReference<>();
+
+    /** Why the ownership has ended; {@code null} while it has not. The first cause stays. */
+    private final AtomicReference<@Nullable LossCause> end = new AtomicReference<>();
+
+    /** Whether the session has lost its connection, and the ticket was not seen since. */
+    private volatile boolean doubtful;
+
+    private final CompletableFuture<Void> given = new CompletableFuture<>();
+
+    /** The watches for requests to let go; touched on the event loop only. */
+    private final List<Revocation.Listening> revocations = new ArrayList<>();
+
+    /** Runs when the ticket is removed; touched on the event loop only. */
+    private Runnable onRemoved = () -> {};
+
+    /** The timer of {@link #awaitDeadline()}; touched on the event loop only. */
+    private @Nullable Subscription deadline;
+
+    /**
+     * Creates the ownership of a ticket that was just granted, on the event loop.
+     *
+     * @param what what is owned, in words, for error messages
+     * @param callbackExecutor where callbacks run, one at a time
+     * @param onEnd called once when the ownership ends, also by a release. The thread that ends it calls this after it has changed the state and
+     *     requested the removal of the ticket. It must not wait
+     */
+    public Ownership(
+            String what,
+            Session session,
+            Ticket ticket,
+            SuspensionPolicy policy,
+            Executor callbackExecutor,
+            Consumer<LossCause> onEnd) {
+        this.what = what;
+        this.session = session;
+        this.ticket = ticket;
+        this.policy = policy;
+        this.callbackExecutor = callbackExecutor;
+        this.loss = new Listeners<>(what, callback -> callbacks().execute(callback));
+        this.onEnd = onEnd;
+    }
+
+    /**
+     * Begins to watch the deadline. Called once, on the event loop.
+     *
+     * @param onRemoved called once the backend has confirmed that the ticket is removed, on the event loop; not if the session has ended
+     */
+    void start(Runnable onRemoved) {
+        this.onRemoved = onRemoved;
+        awaitDeadline();
+    }
+
+    /** Returns the session of the ticket. */
+    public Session session() {
+        return session;
+    }
+
+    @Override
+    public long token() {
+        return ticket.revision();
+    }
+
+    @Override
+    public Lease.State state() {
+        if (isHeld()) {
+            return doubtful ? Lease.State.SUSPENDED : Lease.State.HELD;
+        }
+        return end.get() == LossCause.RELEASED ? Lease.State.RELEASED : Lease.State.LOST;
+    }
+
+    @Override
+    public boolean isHeld() {
+        if (end.get() != null) {
+            return false;
+        }
+        if (provenNanos() <= 0) {
+            lose(LossCause.DEADLINE_PASSED);
+            return false;
+        }
+        SessionState sessionState = session.state();
+        if (policy == SuspensionPolicy.FAIL_FAST && sessionState == SessionState.SUSPENDED) {
+            lose(LossCause.CONNECTION_LOST);
+            return false;
+        }
+        if (sessionState.isTerminal()) {
+            lose(lossBy(sessionState));
+            return false;
+        }
+        return true;
+    }
+
+    @Override
+    public void ensureHeld() {
+        if (!isHeld()) {
+            throw lostException();
+        }
+    }
+
+    @Override
+    public void ensureHeld(Duration atLeast) {
+        ensureHeld(this, what, atLeast);
+    }
+
+    /** Does what {@link Lease#ensureHeld(Duration)} promises, for any lease. */
+    public static void ensureHeld(Lease lease, String what, Duration atLeast) {
+        if (atLeast.isNegative()) {
+            throw new IllegalArgumentException("the time must not be negative, but is " + atLeast);
+        }
+        lease.ensureHeld();
+        Duration remaining = lease.remaining();
+        if (remaining.compareTo(atLeast) < 0) {
+            throw OwnershipLostException.provenTooShortly(what, lease.token(), remaining, atLeast);
+        }
+    }
+
+    @Override
+    public Duration remaining() {
+        return isHeld() ? Duration.ofNanos(Math.max(0, provenNanos())) : Duration.ZERO;
+    }
+
+    @Override
+    public Guard guard() {
+        return ticket.guard();
+    }
+
+    @Override
+    public Subscription onLost(Consumer<LossCause> callback) {
+        requireNonNull(callback, "callback");
+        return loss.add(callback);
+    }
+
+    /** Returns why the ownership has ended; empty while it has not. */
+    public Optional<LossCause> lossCause() {
+        return Optional.ofNullable(end.get());
+    }
+
+    /** Returns a guard that holds only as long as the ticket is exactly as it was taken: not deleted, and not shared. */
+    public Guard exactGuard() {
+        return new Guard.Unchanged(ticket.key(), ticket.revision());
+    }
+
+    /**
+     * Writes into the ticket that it shares its turn from now on, unless that has been done.
+     *
+     * @param owner the name to keep in it
+     */
+    public CompletableFuture<CommitResult> share(Bytes owner) {
+        return Failures.commit(
+                session,
+                Commit.builder()
+                        .guard(guard())
+                        .update(ticket.key(), TicketNote.sharing(owner))
+                        .build());
+    }
+
+    @Override
+    public Subscription onRevokeRequested(Consumer<LockLease.RevocationRequest> callback) {
+        requireNonNull(callback, "callback");
+        Revocation.Listening listening = new Revocation.Listening(session, ticket, callbacks(), callback);
+        try {
+            session.eventLoop().execute(() -> {
+                if (end.get() == null) {
+                    revocations.removeIf(Revocation.Listening::isClosed);
+                    revocations.add(listening);
+                    listening.open();
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            // The session has ended, and there is nothing left to let go of.
+            listening.close();
+        }
+        return listening;
+    }
+
+    @Override
+    public CompletableFuture<Void> closeAsync() {
+        return release().copy();
+    }
+
+    /** Does by the calling thread what can be done without waiting, so that no other thread has to wake up. */
+    @Override
+    public void close() {
+        CompletableFuture<Void> unused = session.eventLoop().runUntil(this::release, Duration.ZERO);
+    }
+
+    private CompletableFuture<Void> release() {
+        lose(LossCause.RELEASED);
+        return given;
+    }
+
+    /** Describes what is owned, with its token. */
+    @Override
+    public String toString() {
+        return printable(what + " (token " + token() + ", " + state() + ")");
+    }
+
+    /** The session has lost its connection. Called on the event loop. */
+    void suspended() {
+        if (policy == SuspensionPolicy.FAIL_FAST) {
+            lose(LossCause.CONNECTION_LOST);
+        } else {
+            doubtful = true;
+        }
+    }
+
+    /** After a reconnection the entry was seen to be there still. Called on the event loop. */
+    void verified() {
+        doubtful = false;
+    }
+
+    /** Ends the ownership, unless it has ended already. Called by any thread. */
+    public void lose(LossCause cause) {
+        if (!end.compareAndSet(null, cause)) {
+            return;
+        }
+        if (cause != LossCause.RELEASED) {
+            loss.complete(cause);
+        }
+        giveBack();
+        onEnd.accept(cause);
+    }
+
+    private void giveBack() {
+        try {
+            session.eventLoop().execute(() -> {
+                forgetDeadline();
+                revocations.forEach(Revocation.Listening::close);
+                session.dequeue(ticket).whenComplete((done, failure) -> {
+                    if (failure == null) {
+                        onRemoved.run();
+                    }
+                    givenBack(failure);
+                });
+            });
+        } catch (RejectedExecutionException e) {
+            // The session has ended, and with it the ticket.
+            given.complete(null);
+        }
+    }
+
+    /** A session that is being closed takes no more operations; the ticket goes with it, a moment later. */
+    private void givenBack(@Nullable Throwable failure) {
+        if (failure != null && Failures.of(failure) instanceof SessionClosedException) {
+            session.closeAsync().whenComplete((closed, unclean) -> given.complete(null));
+        } else {
+            given.complete(null);
+        }
+    }
+
+    private void awaitDeadline() {
+        if (!isHeld()) {
+            return;
+        }
+        try {
+            // Renewals move the deadline, so each timer checks it again.
+            deadline = session.eventLoop().schedule(this::awaitDeadline, Duration.ofNanos(Math.max(1, provenNanos())));
+        } catch (RejectedExecutionException e) {
+            lose(LossCause.SESSION_CLOSED);
+        }
+    }
+
+    private void forgetDeadline() {
+        Subscription pending = deadline;
+        if (pending != null) {
+            pending.close();
+        }
+    }
+
+    private long provenNanos() {
+        return session.provenUntilNanos() - session.ticker().nanos();
+    }
+
+    private SerialExecutor callbacks() {
+        return requireNonNull(callbacks.updateAndGet(
+                present -> present == null ? new SerialExecutor(what, callbackExecutor) : present));
+    }
+
+    /** Returns the cause of a loss by the end of a session, which is in the given terminal state. */
+    static LossCause lossBy(SessionState end) {
+        return end == SessionState.CLOSED ? LossCause.SESSION_CLOSED : LossCause.SESSION_EXPIRED;
+    }
+
+    private OwnershipLostException lostException() {
+        // The state is lost for good by now, so that the cause is there.
+        String cause = lossCause().map(LossCause::description).orElse("it is not held");
+        return new OwnershipLostException(what, token(), cause);
+    }
+}

@@ -1,0 +1,12 @@
+package io.quorate.lease;
+
+import io.quorate.Bytes;
+import io.quorate.Key;
+
+/**
+ * The entry beside a queue on which the rule of the queue depends.
+ *
+ * @param key where it is
+ * @param initial its value until a client changes it
+ */
+public record QueueSetting(Key key, Bytes initial) {}

@@ -1,0 +1,671 @@
+package io.quorate.lease;
+import io.quorate.recipe.Failures;
+
+import static io.quorate.internal.Printable.printable;
+
+import io.quorate.AccessDeniedException;
+import io.quorate.Entry;
+import io.quorate.Key;
+import io.quorate.QuorateException;
+import io.quorate.Subscription;
+import io.quorate.spi.Listing;
+import io.quorate.spi.QueueEntry;
+import io.quorate.spi.Read;
+import io.quorate.spi.Session;
+import io.quorate.spi.Ticket;
+import io.quorate.spi.Watch;
+import io.quorate.spi.WatchBatch;
+import io.quorate.spi.WatchListener;
+import io.quorate.internal.EscapingLogger;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * The state of one queue as a session knows it: the session's own tickets, and the tickets that they wait for.
+ *
+ * <p><b>Safety.</b> The tickets that are really ahead of one of the session's tickets are always among those that
+ * {@link #ahead} returns. That list may contain tickets that have left, but it never misses one that exists:
+ *
+ * <ol>
+ *   <li>The backend returns each new ticket with the list of all tickets ahead of it, in order. No ticket can get ahead
+ *       later, so this list only shrinks.
+ *   <li>The known line is the list of the newest ticket, followed by that ticket. {@linkplain Ticket#revision() Revisions}
+ *       order the tickets, because they always increase. An older ticket that still exists is in the list of a newer one,
+ *       after exactly the tickets that are still ahead of it. If it is missing there, it has left. The order in which the
+ *       replies arrive does not matter, because the list of an older ticket is ignored.
+ *   <li>This class never sorts tickets, and compares names only for equality. The sequence numbers of a queue that was deleted and created again start from zero, so
+ *       they do not order tickets of both queues.
+ *   <li>Apart from a newer list, only its absence removes a ticket from the line, and only if the observed state is not older than one in which
+ *       the session knew the ticket to exist. This holds for a watch or a listing that the session requested while the ticket
+ *       was in the line. Names are never reused, so a ticket that has left does not come back.
+ *   <li>A list that arrives after the notification of a departure may contain the departed ticket again. That is only too careful: the session
+ *       watches the ticket again and finds it absent.
+ *   <li>The session watches its own tickets only if they stay for a while. After any departure, an unwatched own ticket is
+ *       {@linkplain #isCertain uncertain}, because it may have been deleted earlier. A sufficiently new state settles it.
+ *   <li>A ticket that came without a list gets its place when the session has read the queue. The line is then the list of the newest such
+ *       ticket, unless a newer ticket has brought a list in the meantime.
+ * </ol>
+ *
+ * <p>If an awaited ticket leaves and others remain in the line, one request reads the queue again. The session needs none if the backend has said
+ * which ticket is now the first, and that is the session's own.
+ *
+ * <p>A ticket that waits for many others at the same time watches the queue as a whole. The backend sends no notifications
+ * about tickets that the session may not read. Their names are readable, so the session lists them from time to time.
+ *
+ * <p><b>Cost.</b> A session may have thousands of tickets here. The time for an event depends on the number of tickets ahead of the
+ * session's first one, not on the number of all. Therefore only the oldest own tickets are watched, and a ticket with
+ * other tickets of the session ahead of it needs no list.
+ *
+ * <p>Confined to the session's event loop.
+ */
+final class QueueTracker {
+
+    private static final Logger log = EscapingLogger.of(QueueTracker.class);
+
+    /** The interval at which names are listed if no watch can report a departure. */
+    private static final Duration LOOK_INTERVAL = Duration.ofMillis(500);
+
+    /**
+     * How long the session holds a ticket before it watches it. Most locks are released earlier, and the reply to the removal then says that the
+     * ticket has left. Twice this time is the longest delay before the session notices that an operator deleted its ticket.
+     */
+    private static final Duration HELD_UNWATCHED = Duration.ofMillis(10);
+
+    /** How long a ticket waits before the session watches it, provided that the session reads the queue or hears of its first ticket before the grant. */
+    private static final Duration WAITING_UNWATCHED = Duration.ofMillis(100);
+
+    /** The most tickets of others that get a watch each. For more of them, the session watches the whole queue. */
+    private static final int MAX_BLOCKER_WATCHES = 8;
+
+    /** The most waiting tickets of the session that are watched. These are the oldest, because they are granted first. */
+    private static final int MAX_WAITING_WATCHED = 16;
+
+    /** The owner of places in the queue. Called on the event loop. */
+    interface Listener {
+
+        /** Tickets of the session have left the queue. */
+        void ownLeft(List<Ticket> tickets);
+
+        /** A ticket of the session was seen in the queue, over the present connection. */
+        void ownSeen(Ticket ticket);
+
+        /** The known state of the other tickets has changed. */
+        void othersChanged();
+
+        /** The session would not notice the deletion of this ticket of its own, because the watch on it has ended or was refused. */
+        void ownUnwatched(Ticket ticket, QuorateException cause);
+
+        /** The session would not notice when the tickets ahead leave. */
+        void cannotWait(QuorateException cause);
+
+        /** Returns whether the session still accepts requests. */
+        boolean isOpen();
+
+        /** Returns how many of the session's tickets are held. */
+        int held();
+    }
+
+    private final Session session;
+    private final Key queue;
+    private final Listener listener;
+    private final Set<QueueEntry> sharing = new HashSet<>();
+    private final OwnTickets own = new OwnTickets();
+
+    /** The watches on the session's own tickets. */
+    private final Map<QueueEntry, TicketWatch> ownWatches = new HashMap<>();
+
+    /** Those of them that have not reported yet whether the ticket exists. */
+    private final Set<TicketWatch> unconfirmed = new HashSet<>();
+
+    /** The watches on the tickets of others. */
+    private final Map<QueueEntry, TicketWatch> blockerWatches = new HashMap<>();
+
+    /** The tickets that have not left as far as the session knows, in the order of the queue. It contains all own tickets except the unlisted ones. */
+    private Set<QueueEntry> line = new LinkedHashSet<>();
+
+    /** The revision of the newest ticket, whose list became the line. */
+    private long newest = Long.MIN_VALUE;
+
+    /** The number of watches that were requested. */
+    private long watches;
+
+    /** The number of departures that were reported. */
+    private long departures;
+
+    private boolean outdated;
+    private boolean reading;
+
+    /** The tickets that have left since the session requested the latest listing, which may still contain them. */
+    private final Set<QueueEntry> leftWhileReading = new HashSet<>();
+
+    /** Whether the queue holds a ticket that this session has no right to read. */
+    private boolean unreadable;
+
+    private @Nullable QueueWatch whole;
+    private @Nullable Subscription nextLook;
+    private @Nullable Subscription nextWatching;
+    private boolean watchesHeld;
+
+    QueueTracker(Session session, Key queue, Listener listener) {
+        this.session = session;
+        this.queue = queue;
+        this.listener = listener;
+    }
+
+    /**
+     * Adds a new ticket of the session. Reports own tickets that have left, as its list or that of a newer ticket shows.
+     *
+     * @param listed whether the ticket came with the list of the tickets ahead of it
+     */
+    void arrived(Ticket ticket, boolean listed) {
+        own.add(ticket);
+        if (ticket.revision() <= newest) {
+            if (!line.contains(ticket.place())) {
+                ownLeft(List.of(ticket.place()));
+            }
+        } else if (listed) {
+            lineUp(ticket);
+        } else {
+            own.withoutList(ticket);
+        }
+    }
+
+    /** Returns whether the tickets ahead of an own ticket are known. */
+    boolean isListed(Ticket ticket) {
+        return own.isListed(ticket);
+    }
+
+    /** Watches the session's own tickets after a delay, which is shorter if the session holds one. */
+    void watchOwnSoon(boolean held) {
+        Subscription planned = nextWatching;
+        if (planned != null && (watchesHeld || !held)) {
+            return;
+        }
+        if (planned != null) {
+            planned.close();
+        }
+        watchesHeld = held;
+        // Tickets that come later get a delay of their own. Most of them have left by then.
+        long newestOwn = own.newestUnwatched();
+        nextWatching = session.eventLoop()
+                .schedule(
+                        () -> {
+                            nextWatching = null;
+                            if (listener.isOpen() && watchOwnUpTo(newestOwn)) {
+                                watchOwnSoon(listener.held() > 0);
+                            }
+                        },
+                        held ? HELD_UNWATCHED : WAITING_UNWATCHED);
+    }
+
+    /** Returns whether an own ticket is known to have existed after the latest departure. */
+    boolean isCertain(QueueEntry entry) {
+        TicketWatch sighting = ownWatches.get(entry);
+        return own.isCertain(entry) || (sighting != null && sighting.wasThere);
+    }
+
+    /**
+     * Watches the tickets that the session holds, and the oldest of those that wait. The session sends later requests after these, so their answers
+     * show a state that is not older.
+     */
+    void watchOwn() {
+        boolean unused = watchOwnUpTo(Long.MAX_VALUE);
+    }
+
+    /** Does the same up to a revision. Returns whether there are newer tickets to watch. */
+    private boolean watchOwnUpTo(long upTo) {
+        int wanted = listener.held() + MAX_WAITING_WATCHED;
+        Long next = own.oldestUnwatched();
+        while (next != null && next <= upTo && ownWatches.size() < wanted) {
+            watchOwn(next);
+            next = own.oldestUnwatched();
+        }
+        return next != null && ownWatches.size() < wanted;
+    }
+
+    /** Watches an own ticket, which shows whether it exists. */
+    void watchOwn(long revision) {
+        QueueEntry entry = own.watch(revision);
+        if (entry != null) {
+            TicketWatch sighting = new TicketWatch(entry);
+            ownWatches.put(entry, sighting);
+            unconfirmed.add(sighting);
+            sighting.open();
+        }
+    }
+
+    /** Removes an own ticket after the backend has confirmed its removal. */
+    void removed(QueueEntry entry) {
+        if (own.contains(entry)) {
+            gone(entry, 0, Optional.empty());
+        }
+    }
+
+    private void lineUp(Ticket ticket) {
+        List<QueueEntry> departed = new ArrayList<>(line);
+        departed.addAll(own.listed(ticket.revision()));
+        line = new LinkedHashSet<>(ticket.ahead());
+        line.add(ticket.place());
+        newest = ticket.revision();
+        // Tickets noted ahead of this one have left if its list does not name them. No watch would report them.
+        sharing.retainAll(line);
+        departed.removeAll(line);
+        QueueWatch all = whole;
+        // The list replaces a reading of the queue. If it still contains a ticket that has left, a watch finds that
+        // out.
+        outdated = all != null && all.isMissingTickets();
+        allLeft(departed);
+    }
+
+    /** Remembers tickets that share their turn. Tickets that are not in the line do no harm. */
+    void noteSharing(Set<QueueEntry> entries) {
+        sharing.addAll(entries);
+    }
+
+    /** Forgets an own ticket that was given back before its turn. */
+    void forget(QueueEntry entry) {
+        own.remove(entry);
+        left(entry);
+    }
+
+    /** Returns how many tickets are known. */
+    int size() {
+        return line.size() + own.unlisted().size();
+    }
+
+    /** Returns the tickets ahead of one in the line, in the order of the queue. Some of them may have left. */
+    List<QueueEntry> ahead(QueueEntry entry) {
+        List<QueueEntry> ahead = new ArrayList<>();
+        for (QueueEntry each : line) {
+            if (each.equals(entry)) {
+                return ahead;
+            }
+            ahead.add(each);
+        }
+        throw new IllegalArgumentException(printable(entry + " is not in the line"));
+    }
+
+    /** Returns the tickets that share their turn although their labels say that they do not. */
+    Set<QueueEntry> sharing() {
+        return Collections.unmodifiableSet(sharing);
+    }
+
+    /**
+     * Waits for these tickets to leave, and for no others.
+     *
+     * @param looksAgain whether the session reads the queue anyway when they have left, so that its own tickets need no watch until then
+     */
+    void watchBlockers(List<QueueEntry> blockers, boolean looksAgain) {
+        boolean many = blockers.size() > MAX_BLOCKER_WATCHES;
+        List<QueueEntry> wanted = many || unreadable ? List.of() : blockers;
+        if (!many || unreadable) {
+            closeWhole();
+        }
+        for (TicketWatch sighting : List.copyOf(blockerWatches.values())) {
+            if (!wanted.contains(sighting.entry)) {
+                sighting.close();
+            }
+        }
+        boolean reads = (outdated || reading) && !isWatched(wanted);
+        if (many || unreadable || !(reads || looksAgain)) {
+            // First, because a blocker may leave after the session's own ticket was deleted.
+            watchOwn();
+        } else if (!own.isEmpty()) {
+            watchOwnSoon(false);
+        }
+        if (unreadable) {
+            lookAgain(!blockers.isEmpty());
+        } else if (many) {
+            watchWhole();
+        } else if (reads) {
+            read();
+        } else {
+            // Own tickets have their own watches.
+            for (QueueEntry entry : wanted) {
+                if (!own.contains(entry)) {
+                    blockerWatches.computeIfAbsent(entry, TicketWatch::new).open();
+                }
+            }
+        }
+    }
+
+    private boolean isWatched(List<QueueEntry> entries) {
+        return entries.stream().allMatch(entry -> blockerWatches.containsKey(entry) || ownWatches.containsKey(entry));
+    }
+
+    /** Stops watching and forgets everything. */
+    void close() {
+        List.copyOf(blockerWatches.values()).forEach(TicketWatch::close);
+        List.copyOf(ownWatches.values()).forEach(TicketWatch::close);
+        closeWhole();
+        lookAgain(false);
+        Subscription planned = nextWatching;
+        if (planned != null) {
+            planned.close();
+        }
+        own.clear();
+        line.clear();
+        sharing.clear();
+    }
+
+    private void left(QueueEntry entry) {
+        line.remove(entry);
+        sharing.remove(entry);
+        if (reading) {
+            leftWhileReading.add(entry);
+        }
+        close(blockerWatches.get(entry));
+        close(ownWatches.get(entry));
+    }
+
+    private static void close(@Nullable TicketWatch sighting) {
+        if (sighting != null) {
+            sighting.close();
+        }
+    }
+
+    private void allLeft(List<QueueEntry> departed) {
+        departed.forEach(this::left);
+        ownLeft(departed);
+    }
+
+    /** A watched ticket has left, and this one was then the first, if that is known. */
+    private void gone(QueueEntry entry, long asked, Optional<QueueEntry> first) {
+        left(entry);
+        if (own.contains(entry)) {
+            ownLeft(List.of(entry));
+        } else {
+            outdated = true;
+        }
+        doubt(asked);
+        first.filter(line::contains).ifPresent(ticket -> {
+            own.seen(List.of(ticket));
+            allLeft(ahead(ticket));
+        });
+        listener.othersChanged();
+    }
+
+    /**
+     * Marks own tickets as uncertain after a departure: they may have left before it, without a report.
+     *
+     * @param asked the number of the watch that has reported the departure. Watches that were requested before it would have reported first
+     */
+    private void doubt(long asked) {
+        Set<QueueEntry> watchedBefore = new HashSet<>();
+        for (TicketWatch sighting : unconfirmed) {
+            if (sighting.number < asked) {
+                watchedBefore.add(sighting.entry);
+            }
+        }
+        own.doubtAllBut(watchedBefore::contains);
+        departures++;
+    }
+
+    /** Reports the own tickets among those that have left. All are removed first, so that the listener finds none of them here. */
+    private void ownLeft(List<QueueEntry> departed) {
+        List<Ticket> tickets = new ArrayList<>();
+        for (QueueEntry entry : departed) {
+            Ticket ticket = own.remove(entry);
+            if (ticket != null) {
+                tickets.add(ticket);
+            }
+        }
+        if (!tickets.isEmpty()) {
+            listener.ownLeft(tickets);
+        }
+    }
+
+    /** Removes the tickets that a state does not show. Own tickets stay, because they have their own watches. */
+    private void retain(List<QueueEntry> asked, Predicate<QueueEntry> isThere) {
+        for (QueueEntry entry : asked) {
+            if (!isThere.test(entry) && !own.contains(entry)) {
+                left(entry);
+            }
+        }
+    }
+
+    private void retainOwn(List<QueueEntry> asked, Set<Key> present, boolean latest) {
+        if (latest) {
+            own.seen(asked);
+        }
+        allLeft(asked.stream()
+                .filter(entry -> own.contains(entry) && !present.contains(entry.key()))
+                .toList());
+    }
+
+    /**
+     * Reads the queue, which also shows the tickets ahead of those that came without a list. Only tickets that are in the line now can be found
+     * missing, because the answer may be older than later tickets.
+     */
+    void read() {
+        if (reading) {
+            return;
+        }
+        reading = true;
+        outdated = false;
+        leftWhileReading.clear();
+        long departuresBefore = departures;
+        List<QueueEntry> before = new ArrayList<>(line);
+        before.addAll(own.unlisted());
+        Ticket unlisted = own.newestUnlisted(Long.MAX_VALUE);
+        session.list(queue, Listing.Content.KEYS, Read.ANY).whenComplete((listing, failure) -> {
+            reading = false;
+            if (listing == null) {
+                outdated = true;
+                if (Failures.of(failure) instanceof AccessDeniedException denied) {
+                    listener.cannotWait(denied);
+                }
+                Failures.retryLater(session, listener::othersChanged);
+                return;
+            }
+            Set<Key> present = new HashSet<>(listing.keys());
+            retain(before, entry -> present.contains(entry.key()));
+            retainOwn(before, present, departures == departuresBefore);
+            if (before.stream().anyMatch(entry -> !present.contains(entry.key()))) {
+                // An own ticket that arrived meanwhile may have left before the others.
+                own.doubtAllBut(entry -> present.contains(entry.key()));
+            }
+            if (unlisted != null) {
+                lineUp(listing.keys(), unlisted.revision());
+            }
+            listener.othersChanged();
+        });
+    }
+
+    /** Puts the tickets that came without a list into the line, up to a revision that was known when the session read the queue. */
+    private void lineUp(List<Key> keys, long upTo) {
+        Ticket ticket = own.newestUnlisted(upTo);
+        if (ticket == null) {
+            return;
+        }
+        List<QueueEntry> ahead = TryAcquireCheck.tickets(keys.subList(0, keys.indexOf(ticket.key())));
+        ahead.removeAll(leftWhileReading);
+        lineUp(new Ticket(queue, ticket.place(), ticket.revision(), ticket.owner(), ahead));
+    }
+
+    private void lookAgain(boolean isWaiting) {
+        Subscription planned = nextLook;
+        if (planned != null && !isWaiting) {
+            planned.close();
+            nextLook = null;
+        } else if (planned == null && isWaiting) {
+            nextLook = session.eventLoop()
+                    .schedule(
+                            () -> {
+                                nextLook = null;
+                                read();
+                            },
+                            LOOK_INTERVAL);
+        }
+    }
+
+    private void watchWhole() {
+        if (whole == null) {
+            outdated = false;
+            QueueWatch all = new QueueWatch();
+            whole = all;
+            all.open();
+        } else if (outdated) {
+            read();
+        }
+    }
+
+    private void closeWhole() {
+        QueueWatch current = whole;
+        whole = null;
+        if (current != null) {
+            current.close();
+        }
+    }
+
+    /** The watch on one ticket, which lasts until the ticket leaves. */
+    private final class TicketWatch implements WatchListener {
+
+        private final QueueEntry entry;
+        private final long number = ++watches;
+        private @Nullable Subscription watch;
+        private boolean wasThere;
+
+        TicketWatch(QueueEntry entry) {
+            this.entry = entry;
+        }
+
+        void open() {
+            if (watch == null) {
+                watch = Watches.open(session, entry.key(), Watch.Scope.ENTRY, this);
+            }
+        }
+
+        void close() {
+            forget();
+            Subscription current = watch;
+            if (current != null) {
+                current.close();
+            }
+        }
+
+        private void forget() {
+            unconfirmed.remove(this);
+            blockerWatches.remove(entry, this);
+            ownWatches.remove(entry, this);
+        }
+
+        @Override
+        public void onBatch(WatchBatch batch) {
+            boolean isThere = !batch.initial();
+            Optional<QueueEntry> first = Optional.empty();
+            for (WatchBatch.Change change : batch.changes()) {
+                isThere = change instanceof WatchBatch.Change.Put;
+                if (change instanceof WatchBatch.Change.Put put) {
+                    seen(put.entry());
+                } else if (change instanceof WatchBatch.Change.Removed removed) {
+                    first = removed.first();
+                }
+            }
+            if (!isThere) {
+                gone(entry, number, first);
+                return;
+            }
+            wasThere = true;
+            unconfirmed.remove(this);
+            Ticket ticket = own.get(entry);
+            if (ticket != null && (batch.initial() || batch.gap())) {
+                listener.ownSeen(ticket);
+            }
+        }
+
+        private void seen(Entry found) {
+            if (TicketNote.of(found.value()).sharing() && sharing.add(entry)) {
+                listener.othersChanged();
+            }
+        }
+
+        @Override
+        public void onEnd(QuorateException cause) {
+            forget();
+            Ticket ticket = own.get(entry);
+            if (ticket != null) {
+                listener.ownUnwatched(ticket, cause);
+            } else if (cause instanceof AccessDeniedException) {
+                // The names are enough to wait, and every client that may join the queue may read them.
+                if (!unreadable) {
+                    log.warn(
+                            "{} holds tickets that this session must not read, so that it looks every {} ms whether they have left; "
+                                    + "give all users of the queue the same rights",
+                            queue,
+                            LOOK_INTERVAL.toMillis());
+                }
+                unreadable = true;
+                listener.othersChanged();
+            } else {
+                listener.cannotWait(cause);
+            }
+        }
+    }
+
+    /** The watch on the whole queue, which lasts while very many tickets are in the way. */
+    private final class QueueWatch implements WatchListener {
+
+        /** The tickets that may be missing from the first batch. */
+        private final List<QueueEntry> before = List.copyOf(line);
+
+        /** All tickets in the queue as of the last batch. */
+        private final Set<QueueEntry> there = new HashSet<>();
+
+        private final long number = ++watches;
+        private boolean isComplete;
+        private @Nullable Subscription watch;
+
+        void open() {
+            watch = Watches.open(session, queue, Watch.Scope.QUEUE, this);
+        }
+
+        void close() {
+            Subscription current = watch;
+            if (current != null) {
+                current.close();
+            }
+        }
+
+        /** Returns whether the line contains a ticket whose departure this watch will not report, because it has reported it or never saw the ticket. */
+        boolean isMissingTickets() {
+            return isComplete && line.stream().anyMatch(entry -> !there.contains(entry) && !own.contains(entry));
+        }
+
+        @Override
+        public void onBatch(WatchBatch batch) {
+            doubt(number);
+            for (WatchBatch.Change change : batch.changes()) {
+                if (change instanceof WatchBatch.Change.Left left) {
+                    there.remove(left.place());
+                    retain(List.of(left.place()), there::contains);
+                } else if (change instanceof WatchBatch.Change.Joined joined) {
+                    there.add(joined.place());
+                }
+            }
+            if (batch.initial()) {
+                isComplete = true;
+                retain(before, there::contains);
+                outdated |= isMissingTickets();
+            }
+            listener.othersChanged();
+        }
+
+        @Override
+        public void onEnd(QuorateException cause) {
+            closeWhole();
+            listener.cannotWait(cause);
+        }
+    }
+}

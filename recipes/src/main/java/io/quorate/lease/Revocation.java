@@ -1,0 +1,146 @@
+package io.quorate.lease;
+import io.quorate.recipe.Failures;
+
+import io.quorate.Bytes;
+import io.quorate.Entry;
+import io.quorate.Key;
+import io.quorate.QuorateException;
+import io.quorate.SessionClosedException;
+import io.quorate.Subscription;
+import io.quorate.spi.Session;
+import io.quorate.spi.Ticket;
+import io.quorate.spi.Watch;
+import io.quorate.spi.WatchBatch;
+import io.quorate.spi.WatchListener;
+import io.quorate.internal.EscapingLogger;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * A request to let go, as it is kept beside the tickets of a queue: one entry per queue, which the next request replaces, and which ends with
+ * the session of its requester.
+ *
+ * <p>It names the last of the holders it is meant for by its token. Later holders are not asked.
+ *
+ * @param upTo the largest token among the holders that are asked
+ * @param requestedBy the owner name of the client that asks
+ * @param reason why
+ */
+public record Revocation(long upTo, String requestedBy, String reason) {
+
+    private static final Logger log = EscapingLogger.of(Revocation.class);
+
+    /** The entry's name in the queue; no ticket has one like it. */
+    private static final String SEGMENT = "~revocation";
+
+    /** Returns where the request for a queue is. */
+    public static Key key(Key queue) {
+        return queue.child(SEGMENT);
+    }
+
+    /** Returns the form in which it is stored: three parts, of which the first two cannot contain the separator. */
+    public Bytes toBytes() {
+        return Bytes.utf8(upTo + "\n" + requestedBy + "\n" + reason);
+    }
+
+    /** Reads what is stored; empty if it is something else. */
+    static Optional<Revocation> of(@Nullable Bytes value) {
+        String[] parts = value == null ? new String[0] : value.utf8().split("\n", 3);
+        if (parts.length < 3) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(new Revocation(Long.parseLong(parts[0]), parts[1], parts[2]));
+        } catch (NumberFormatException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** A holder's watch for requests. Its state is touched on the event loop only. */
+    static final class Listening implements WatchListener, Subscription {
+
+        private final Session session;
+        private final Ticket ticket;
+        private final Executor executor;
+        private final Consumer<LockLease.RevocationRequest> callback;
+        private @Nullable Subscription watch;
+        private boolean hasWarned;
+        private volatile boolean closed;
+
+        Listening(Session session, Ticket ticket, Executor executor, Consumer<LockLease.RevocationRequest> callback) {
+            this.session = session;
+            this.ticket = ticket;
+            this.executor = executor;
+            this.callback = callback;
+        }
+
+        /** Begins to watch. On the event loop. */
+        void open() {
+            if (!closed) {
+                watch = Watches.open(session, key(ticket.queue()), Watch.Scope.ENTRY, this);
+            }
+        }
+
+        boolean isClosed() {
+            return closed;
+        }
+
+        @Override
+        public void onBatch(WatchBatch batch) {
+            for (WatchBatch.Change change : batch.changes()) {
+                if (change instanceof WatchBatch.Change.Put put) {
+                    tell(put.entry());
+                }
+            }
+        }
+
+        /** Watches again after a refusal. The entry keeps the latest request, so it arrives later. */
+        @Override
+        public void onEnd(QuorateException cause) {
+            if (closed || session.state().isTerminal() || cause instanceof SessionClosedException) {
+                return;
+            }
+            if (!hasWarned) {
+                hasWarned = true;
+                log.warn(
+                        "The holder of {} cannot watch for revocation requests, and keeps trying: {}",
+                        ticket.queue(),
+                        cause.getMessage());
+            }
+            Failures.retryLater(session, this::open);
+        }
+
+        private void tell(Entry entry) {
+            of(entry.value())
+                    .filter(request -> request.upTo() >= ticket.revision())
+                    .ifPresent(request -> {
+                        LockLease.RevocationRequest told = new LockLease.RevocationRequest(
+                                request.requestedBy(), request.reason(), entry.createdAt());
+                        executor.execute(() -> {
+                            if (!closed) {
+                                callback.accept(told);
+                            }
+                        });
+                    });
+        }
+
+        @Override
+        public void close() {
+            closed = true;
+            try {
+                session.eventLoop().execute(() -> {
+                    Subscription current = watch;
+                    if (current != null) {
+                        current.close();
+                    }
+                });
+            } catch (RejectedExecutionException e) {
+                // The session has ended, and its watches with it.
+            }
+        }
+    }
+}

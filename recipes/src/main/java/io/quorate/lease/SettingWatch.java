@@ -1,0 +1,116 @@
+package io.quorate.lease;
+import io.quorate.recipe.Failures;
+
+import io.quorate.AccessDeniedException;
+import io.quorate.BackendUnavailableException.Reason;
+import io.quorate.Commit;
+import io.quorate.Entry;
+import io.quorate.QuorateException;
+import io.quorate.Subscription;
+import io.quorate.TooLargeException;
+import io.quorate.spi.Session;
+import io.quorate.spi.Watch;
+import io.quorate.spi.WatchBatch;
+import io.quorate.spi.WatchListener;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An entry beside a queue on which its rule depends, watched by a session for as long as it has places there.
+ *
+ * <p>If the entry is missing, the session creates it. If several sessions try, one succeeds, and the others see its value. A session that may
+ * not watch or create the entry, for lack of rights or at a limit, gets an error. Confined to the session's event loop.
+ */
+final class SettingWatch implements WatchListener {
+
+    private final Session session;
+    private final QueueSetting place;
+    private final Runnable onChange;
+    private final Consumer<QuorateException> whenUnknowable;
+    private final Subscription watch;
+    private @Nullable Entry entry;
+    private @Nullable QuorateException failure;
+    private boolean isCreating;
+    private boolean isClosed;
+
+    /**
+     * Begins to watch.
+     *
+     * @param onChange runs when the setting is known or has changed
+     * @param whenUnknowable runs when no setting will be known, because the session has ended or the backend refuses
+     */
+    SettingWatch(Session session, QueueSetting place, Runnable onChange, Consumer<QuorateException> whenUnknowable) {
+        this.session = session;
+        this.place = place;
+        this.onChange = onChange;
+        this.whenUnknowable = whenUnknowable;
+        this.watch = Watches.open(session, place.key(), Watch.Scope.ENTRY, this);
+    }
+
+    /** Returns the setting, if it is known. */
+    Optional<Entry> current() {
+        return Optional.ofNullable(entry);
+    }
+
+    /** Returns why no setting will be known; {@code null} as long as one may be. */
+    @Nullable
+    QuorateException failure() {
+        return failure;
+    }
+
+    void close() {
+        isClosed = true;
+        watch.close();
+    }
+
+    @Override
+    public void onBatch(WatchBatch batch) {
+        for (WatchBatch.Change change : batch.changes()) {
+            entry = change instanceof WatchBatch.Change.Put put ? put.entry() : null;
+        }
+        if (entry == null) {
+            create();
+        } else {
+            onChange.run();
+        }
+    }
+
+    @Override
+    public void onEnd(QuorateException cause) {
+        if (!isClosed) {
+            failure = cause;
+            close();
+            whenUnknowable.accept(cause);
+        }
+    }
+
+    private void create() {
+        if (isCreating || isClosed || entry != null) {
+            return;
+        }
+        isCreating = true;
+        // The watch reports the entry, whichever session creates it. Try again after a failure, since no ticket is
+        // granted until then.
+        Failures.commit(
+                        session,
+                        Commit.builder().create(place.key(), place.initial()).build())
+                .whenComplete((done, refusal) -> {
+                    isCreating = false;
+                    if (refusal != null) {
+                        notCreated(Failures.of(refusal));
+                    }
+                });
+    }
+
+    private void notCreated(QuorateException cause) {
+        boolean lasts = cause instanceof AccessDeniedException
+                || cause instanceof TooLargeException
+                || Reason.STORAGE_FULL.isReasonOf(cause);
+        if (lasts && entry == null) {
+            onEnd(cause);
+        } else {
+            Failures.retryLater(session, this::create);
+        }
+    }
+}

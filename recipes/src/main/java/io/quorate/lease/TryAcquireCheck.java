@@ -1,0 +1,96 @@
+package io.quorate.lease;
+
+import io.quorate.Entry;
+import io.quorate.Key;
+import io.quorate.lease.GrantRule.QueueState;
+import io.quorate.lease.GrantRule.Decision;
+import io.quorate.spi.Listing;
+import io.quorate.spi.QueueEntry;
+import io.quorate.spi.Read;
+import io.quorate.spi.Session;
+import io.quorate.spi.TicketName;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Finds out without a write whether a new ticket would have its turn at once in some queues.
+ *
+ * <p>A ticket in the way may share its turn, although its label says that it does not. Only its value shows that, so the look reads it as well.
+ */
+final class TryAcquireCheck {
+
+    private final Session session;
+    private final Claim claim;
+    private final Set<QueueEntry> sharing = new HashSet<>();
+
+    TryAcquireCheck(Session session, Claim claim) {
+        this.session = session;
+        this.claim = claim;
+    }
+
+    /**
+     * Asks for everything at once. The future completes on the event loop: with those of the tickets in the way that turned out to share their turn,
+     * or with nothing if others are in the way.
+     */
+    CompletableFuture<Optional<Set<QueueEntry>>> begin() {
+        CompletableFuture<Optional<Entry>> setting = setting();
+        List<CompletableFuture<Boolean>> looks = new ArrayList<>();
+        for (Key queue : claim.queues()) {
+            looks.add(session.list(queue, Listing.Content.KEYS, Read.SYNCED)
+                    .thenCombine(setting, (listing, known) -> new QueueState(tickets(listing.keys()), Set.of(), known))
+                    .thenCompose(this::isFree));
+        }
+        return CompletableFuture.allOf(looks.toArray(CompletableFuture<?>[]::new))
+                .thenApply(all ->
+                        looks.stream().allMatch(CompletableFuture::join) ? Optional.of(sharing) : Optional.empty());
+    }
+
+    private CompletableFuture<Optional<Entry>> setting() {
+        QueueSetting setting = claim.setting();
+        if (setting == null) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        return session.get(setting.key(), Read.SYNCED)
+                // Without the setting there is no ticket either: the first client that takes one creates it.
+                .thenApply(found -> Optional.of(found.orElseGet(() -> unwritten(setting))));
+    }
+
+    private static Entry unwritten(QueueSetting setting) {
+        return new Entry(setting.key(), setting.initial(), 0, 0, null, java.time.Instant.EPOCH);
+    }
+
+    private CompletableFuture<Boolean> isFree(QueueState standing) {
+        Decision verdict = claim.rule().evaluate(standing);
+        if (verdict instanceof Decision.Behind behind && behind.blockers().size() == 1) {
+            QueueEntry blocker = behind.blockers().get(0);
+            QueueState shared = new QueueState(standing.ahead(), Set.of(blocker), standing.setting());
+            if (claim.rule().evaluate(shared) instanceof Decision.Turn) {
+                return session.get(blocker.key(), Read.SYNCED).thenApply(found -> shares(blocker, found));
+            }
+        }
+        // A request that can never be granted fails when it queues up.
+        return CompletableFuture.completedFuture(!(verdict instanceof Decision.Behind));
+    }
+
+    private boolean shares(QueueEntry blocker, Optional<Entry> found) {
+        boolean shares =
+                found.map(entry -> TicketNote.of(entry.value()).sharing()).orElse(true);
+        if (shares) {
+            sharing.add(blocker);
+        }
+        return shares;
+    }
+
+    /** Returns the tickets among the keys that a listing of a queue contains. The listing has them in the order of the queue. */
+    static List<QueueEntry> tickets(List<Key> keys) {
+        List<QueueEntry> tickets = new ArrayList<>();
+        for (Key key : keys) {
+            TicketName.parse(key.name()).ifPresent(name -> tickets.add(new QueueEntry(key, name)));
+        }
+        return tickets;
+    }
+}

@@ -1,0 +1,161 @@
+package io.quorate.lock;
+
+import static io.quorate.internal.Printable.printable;
+
+import io.quorate.TimeoutExceededException;
+import io.quorate.lease.LockLease;
+import io.quorate.spi.Ticker;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A distributed lock with the manners of {@code java.util.concurrent}: a local lock decides between the threads of this process and counts
+ * re-entries, its outermost holder holds the lease.
+ */
+final class JavaLockView implements Lock {
+
+    private final DistributedLock lock;
+    private final Ticker ticker;
+    private final ReentrantLock local = new ReentrantLock(true);
+
+    /** The lease of the thread that holds the local lock; touched by that thread only. */
+    private @Nullable LockLease lease;
+
+    JavaLockView(DistributedLock lock, Ticker ticker) {
+        this.lock = lock;
+        this.ticker = ticker;
+    }
+
+    @Override
+    public void lock() {
+        local.lock();
+        enteredIfAny(() -> uninterruptibly(() -> Optional.of(lock.acquire())));
+    }
+
+    @Override
+    public void lockInterruptibly() throws InterruptedException {
+        local.lockInterruptibly();
+        enteredIfAny(() -> Optional.of(lock.acquire()));
+    }
+
+    @Override
+    public boolean tryLock() {
+        return local.tryLock() && enteredIfAny(() -> uninterruptibly(this::acquireIfFree));
+    }
+
+    @Override
+    public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
+        long start = ticker.nanos();
+        long limit = unit.toNanos(time);
+        if (!local.tryLock(time, unit)) {
+            return false;
+        }
+        if (limit <= 0) {
+            // Without time to wait it is still taken if it is free, as this interface has it.
+            return enteredIfAny(this::acquireIfFree);
+        }
+        long left = limit - (ticker.nanos() - start);
+        return enteredIfAny(() -> left > 0 ? acquireWithin(Duration.ofNanos(left)) : Optional.empty());
+    }
+
+    /**
+     * Gives up one hold.
+     *
+     * @throws IllegalMonitorStateException if the calling thread does not hold it
+     * @throws io.quorate.OwnershipLostException if this was the outermost hold and the lease was lost in the meantime; the hold is
+     *     given up all the same
+     */
+    @Override
+    public void unlock() {
+        LockLease current = lease;
+        if (!local.isHeldByCurrentThread() || current == null) {
+            throw new IllegalMonitorStateException(printable("the calling thread does not hold " + lock));
+        }
+        if (local.getHoldCount() > 1) {
+            local.unlock();
+            return;
+        }
+        lease = null;
+        try {
+            current.ensureHeld();
+        } finally {
+            current.close();
+            local.unlock();
+        }
+    }
+
+    @Override
+    public Condition newCondition() {
+        throw new UnsupportedOperationException("a distributed lock has no conditions; watch an entry instead");
+    }
+
+    @Override
+    public String toString() {
+        return lock + " as a java.util.concurrent lock";
+    }
+
+    /** An answer that does not come in time is no lock. */
+    private Optional<LockLease> acquireIfFree() throws InterruptedException {
+        try {
+            return lock.tryAcquire();
+        } catch (TimeoutExceededException e) {
+            return Optional.empty();
+        }
+    }
+
+    private Optional<LockLease> acquireWithin(Duration limit) throws InterruptedException {
+        try {
+            return Optional.of(lock.acquire(limit));
+        } catch (TimeoutExceededException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Acquires again if the thread is interrupted meanwhile. The interrupt is left to the caller, as {@link Lock} has it. */
+    private static <T> T uninterruptibly(Acquiring<T, InterruptedException> acquiring) {
+        boolean interrupted = Thread.interrupted();
+        try {
+            while (true) {
+                try {
+                    return acquiring.acquire();
+                } catch (InterruptedException e) {
+                    interrupted = true;
+                }
+            }
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /** Takes the lease for the outermost hold; the local lock is held, and is given up if there is no lease. */
+    private <E extends Exception> boolean enteredIfAny(Acquiring<Optional<LockLease>, E> acquiring) throws E {
+        boolean entered = false;
+        try {
+            LockLease current = lease;
+            if (current != null) {
+                current.ensureHeld();
+                entered = true;
+            } else {
+                lease = acquiring.acquire().orElse(null);
+                entered = lease != null;
+            }
+            return entered;
+        } finally {
+            if (!entered) {
+                local.unlock();
+            }
+        }
+    }
+
+    /** An acquisition, which an interrupt may end. */
+    private interface Acquiring<T, E extends Exception> {
+        T acquire() throws E;
+    }
+}

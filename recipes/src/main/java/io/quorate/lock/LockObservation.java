@@ -1,0 +1,84 @@
+package io.quorate.lock;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.lease.LockEvent;
+
+import io.quorate.QuorateListener;
+import io.quorate.lease.Acquisition;
+import io.quorate.lease.Ownership;
+import io.quorate.lease.Lease.LossCause;
+import io.quorate.spi.Session;
+import io.quorate.spi.Ticker;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/** Reports one attempt to acquire a lock, and the end of its lease, to the user's listener. */
+public final class LockObservation implements Acquisition.Observer {
+
+    private final String family;
+    private final RecipeContext events;
+    private final AtomicBoolean decided = new AtomicBoolean();
+    private volatile @Nullable Ticker ticker;
+    private volatile long begunNanos;
+    private volatile long grantedNanos;
+    private volatile boolean acquired;
+
+    private LockObservation(String family, RecipeContext events) {
+        this.family = family;
+        this.events = events;
+    }
+
+    /** Returns an observer of one attempt for the lock, semaphore or the like of the given name. */
+    public static Acquisition.Observer of(String name, RecipeContext events) {
+        return events.hasListener() ? new LockObservation(QuorateListener.Event.familyOf(name), events) : Acquisition.Observer.NONE;
+    }
+
+    @Override
+    public void began(Session session) {
+        if (ticker == null) {
+            // The ticker of the first session still works after that session has ended.
+            begunNanos = session.ticker().nanos();
+            ticker = session.ticker();
+        }
+    }
+
+    @Override
+    public void granted(Ownership ownership, int others) {
+        if (!decided.compareAndSet(false, true) && !acquired) {
+            return;
+        }
+        grantedNanos = nanos();
+        acquired = true;
+        events.emit(new LockEvent.Acquired(family, ownership.token(), since(begunNanos), others));
+    }
+
+    @Override
+    public void ended(long token, LossCause cause) {
+        if (!acquired) {
+            // Granted too late: the caller had given up, and the listener knows that.
+            return;
+        }
+        Duration held = since(grantedNanos);
+        events.emit(
+                cause == LossCause.RELEASED
+                        ? new LockEvent.Released(family, token, held)
+                        : new LockEvent.Lost(family, token, held, cause));
+    }
+
+    @Override
+    public void notGranted() {
+        if (decided.compareAndSet(false, true)) {
+            events.emit(new LockEvent.NotAcquired(family, since(begunNanos)));
+        }
+    }
+
+    private Duration since(long nanos) {
+        return Duration.ofNanos(Math.max(0, nanos() - nanos));
+    }
+
+    /** Returns zero, as {@link #begunNanos} is, until there was a session. */
+    private long nanos() {
+        Ticker current = ticker;
+        return current == null ? 0 : current.nanos();
+    }
+}

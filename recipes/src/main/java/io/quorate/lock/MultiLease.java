@@ -1,0 +1,112 @@
+package io.quorate.lock;
+
+import static io.quorate.internal.Printable.printable;
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.Guard;
+import io.quorate.Subscription;
+import io.quorate.lease.Ownership;
+import io.quorate.lease.Lease;
+import io.quorate.lease.Lease.LossCause;
+import io.quorate.lease.LockLease;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/** Several ownerships that end together. They have one session, and with it one deadline. */
+final class MultiLease implements LockLease {
+
+    private final String what;
+    private final List<Ownership> parts;
+
+    MultiLease(String what, List<Ownership> parts) {
+        this.what = what;
+        this.parts = parts;
+        Consumer<LossCause> giveBackTheRest = cause -> close();
+        parts.forEach(part -> part.onLost(giveBackTheRest));
+    }
+
+    @Override
+    public long token() {
+        return parts.get(0).token();
+    }
+
+    @Override
+    public Lease.State state() {
+        Lease.State worst = Lease.State.HELD;
+        for (Ownership part : parts) {
+            Lease.State state = part.state();
+            worst = state.compareTo(worst) > 0 ? state : worst;
+        }
+        return worst;
+    }
+
+    @Override
+    public boolean isHeld() {
+        return parts.stream().allMatch(Ownership::isHeld);
+    }
+
+    @Override
+    public void ensureHeld() {
+        parts.forEach(Ownership::ensureHeld);
+    }
+
+    @Override
+    public void ensureHeld(Duration atLeast) {
+        ensureHeld();
+        parts.forEach(part -> part.ensureHeld(atLeast));
+    }
+
+    @Override
+    public Duration remaining() {
+        return parts.stream().map(Ownership::remaining).min(Duration::compareTo).orElseThrow();
+    }
+
+    @Override
+    public Guard guard() {
+        return Guard.allOf(parts.stream().map(Ownership::guard).toList());
+    }
+
+    @Override
+    public Subscription onLost(Consumer<LossCause> callback) {
+        requireNonNull(callback, "callback");
+        Consumer<LossCause> once = once(callback);
+        return all(parts.stream().map(part -> part.onLost(once)).toList());
+    }
+
+    /** Several parts are lost together with their session. The callback runs for the first of them only. */
+    private static <T> Consumer<T> once(Consumer<T> callback) {
+        AtomicBoolean told = new AtomicBoolean();
+        return value -> {
+            if (told.compareAndSet(false, true)) {
+                callback.accept(value);
+            }
+        };
+    }
+
+    @Override
+    public Subscription onRevokeRequested(Consumer<LockLease.RevocationRequest> callback) {
+        return all(parts.stream().map(part -> part.onRevokeRequested(callback)).toList());
+    }
+
+    private static Subscription all(List<Subscription> subscriptions) {
+        return () -> subscriptions.forEach(Subscription::close);
+    }
+
+    @Override
+    public CompletableFuture<Void> closeAsync() {
+        return CompletableFuture.allOf(parts.stream().map(Ownership::closeAsync).toArray(CompletableFuture<?>[]::new));
+    }
+
+    @Override
+    public void close() {
+        parts.forEach(Ownership::closeAsync);
+    }
+
+    @Override
+    public String toString() {
+        return printable(what + " (token " + token() + ", " + state() + ")");
+    }
+}

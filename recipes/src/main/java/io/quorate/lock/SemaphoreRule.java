@@ -1,0 +1,86 @@
+package io.quorate.lock;
+
+import io.quorate.Bytes;
+import io.quorate.Entry;
+import io.quorate.TooLargeException;
+import io.quorate.lease.GrantRule;
+import io.quorate.lease.Contender;
+import io.quorate.spi.QueueEntry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/**
+ * Grants a ticket if its permits and those of all tickets ahead fit into the semaphore.
+ *
+ * <p>A ticket waits for the nearest tickets ahead that alone leave no room for it. Holders leave roughly in the order in which they came, so these are the
+ * last to leave. The weight of a ticket is in its label, so that counting does not require their values.
+ *
+ * @param what the semaphore in words, for messages
+ * @param weight how many permits are taken
+ */
+record SemaphoreRule(String what, int weight) implements GrantRule {
+
+    private static final String PREFIX = "p";
+
+    static String label(int weight) {
+        return PREFIX + weight;
+    }
+
+    /**
+     * Returns the weight that a label states. A label of any other form is that of a newer release: it counts as more than any
+     * semaphore has, so that no client enters beside it.
+     */
+    static int weight(String label) {
+        try {
+            int weight = label.startsWith(PREFIX) ? Integer.parseInt(label.substring(PREFIX.length())) : 0;
+            return label(weight).equals(label) && weight > 0 ? weight : Integer.MAX_VALUE;
+        } catch (NumberFormatException e) {
+            return Integer.MAX_VALUE;
+        }
+    }
+
+    /** Returns what the label of a ticket says. */
+    static QueueContended.Claimed claimed(String what, String label) {
+        int weight = weight(label);
+        return new QueueContended.Claimed(new SemaphoreRule(what, weight), Contender.Mode.SHARED, weight);
+    }
+
+    static Bytes setting(int permits) {
+        return Bytes.utf8(Integer.toString(permits));
+    }
+
+    /** Reads the number of permits; empty if what is stored is not one, as after an operator's mistake. */
+    static OptionalInt permits(Entry setting) {
+        try {
+            return OptionalInt.of(
+                    Integer.parseInt(setting.optionalValue().map(Bytes::utf8).orElse("")));
+        } catch (NumberFormatException e) {
+            return OptionalInt.empty();
+        }
+    }
+
+    @Override
+    public Decision evaluate(QueueState queue) {
+        Optional<Entry> setting = queue.setting();
+        if (setting.isEmpty() || permits(setting.get()).isEmpty()) {
+            return Decision.behind(List.of());
+        }
+        int permits = permits(setting.get()).getAsInt();
+        if (weight > permits) {
+            return Decision.refused(new TooLargeException("permits of " + what, permits, weight));
+        }
+        List<QueueEntry> blockers = new ArrayList<>();
+        long taken = 0;
+        for (int i = queue.ahead().size() - 1; i >= 0; i--) {
+            QueueEntry entry = queue.ahead().get(i);
+            blockers.add(entry);
+            taken += weight(entry.label());
+            if (taken + weight > permits) {
+                return Decision.behind(blockers);
+            }
+        }
+        return Decision.turn();
+    }
+}

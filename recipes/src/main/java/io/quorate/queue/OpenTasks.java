@@ -1,0 +1,79 @@
+package io.quorate.queue;
+
+import io.quorate.QuorateException;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.PersistentWatch;
+import io.quorate.spi.Watch;
+import io.quorate.spi.WatchBatch;
+import io.quorate.internal.EscapingLogger;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** Keeps a {@link TaskBoard} up to date while a consumer needs it. Confined to the flow of the taker. */
+final class OpenTasks implements PersistentWatch.Listener {
+
+    private static final Logger log = EscapingLogger.of(OpenTasks.class);
+
+    private final RecipeContext context;
+    private final TaskStore store;
+    private final TaskBoard board;
+    private final Executor serialExecutor;
+    private final Runnable onChange;
+    private @Nullable PersistentWatch feed;
+    private boolean isCurrent;
+
+    /**
+     * Creates it; {@link #watch()} begins.
+     *
+     * @param onChange called by the flow when there may be other tasks
+     */
+    OpenTasks(RecipeContext context, TaskStore store, TaskBoard board, Executor serialExecutor, Runnable onChange) {
+        this.context = context;
+        this.store = store;
+        this.board = board;
+        this.serialExecutor = serialExecutor;
+        this.onChange = onChange;
+    }
+
+    /** Returns whether the board follows the queue. */
+    boolean isCurrent() {
+        return isCurrent;
+    }
+
+    /** Reads all tasks and follows them from then on, unless it does so already. */
+    void watch() {
+        if (feed == null) {
+            // The taken tasks are included: a consumer can join, take a task and disappear between two batches.
+            PersistentWatch next = new PersistentWatch(context, serialExecutor, store.keys().tasks(), Watch.Scope.SUBTREE, this);
+            feed = next;
+            next.connect();
+        }
+    }
+
+    void stop() {
+        PersistentWatch current = feed;
+        feed = null;
+        isCurrent = false;
+        if (current != null) {
+            current.close();
+        }
+    }
+
+    @Override
+    public void onBatch(WatchBatch batch) {
+        isCurrent = true;
+        board.apply(batch, context.ticker().nanos());
+        onChange.run();
+    }
+
+    @Override
+    public void onUnavailable(QuorateException cause) {
+        log.warn("A consumer of {} cannot read it, and keeps trying: {}", store, cause.getMessage());
+    }
+
+    @Override
+    public void onClosed(QuorateException cause) {
+        // The client loses its place among the consumers as well, and that ends all calls.
+    }
+}

@@ -1,0 +1,149 @@
+package io.quorate.queue;
+
+import io.quorate.Key;
+import io.quorate.recipe.OrderedTickets;
+import io.quorate.spi.WatchBatch;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The tasks and the consumers of a queue as one client sees them, and the decision which tasks it should take. Used by one thread at a time.
+ *
+ * <p>Whether a task is free follows from the latest state alone, so it does not matter which states the watch has skipped. The delay of a failed
+ * task runs on this client's clock, from the moment when it first saw the task.
+ *
+ * <p>Every consumer takes the oldest free task whose delay is over. To avoid races, each task comes first to one
+ * consumer. That consumer follows from the number of the task's slot and changes with each delivery, so that a broken
+ * consumer does not get the same task again and again. The others wait a few milliseconds longer, one after the other,
+ * in case the first one is busy or paused. This only saves requests: a commit decides which consumer gets a task.
+ */
+final class TaskBoard {
+
+    /** The time that a consumer leaves a task to the next one before it in turn. */
+    static final Duration PATIENCE = Duration.ofMillis(10);
+
+    private final OrderedTickets<String> tickets;
+    private final Map<Key, Seen> tasks = new HashMap<>();
+
+    /** When the consumers last had a reason to try the same task at once. */
+    private long contendedNanos;
+
+    /** A task, and when its delay ends. */
+    private record Seen(StoredTask task, long readyNanos) {}
+
+    TaskBoard(Key queue, long nowNanos) {
+        this.tickets = new OrderedTickets<>(queue, entry -> entry.key().name());
+        this.contendedNanos = nowNanos;
+    }
+
+    /** Applies a batch of a watch on all tasks and consumers. */
+    void apply(WatchBatch batch, long nowNanos) {
+        Map<String, Seen> delayed = new HashMap<>();
+        delayed().forEach(seen -> delayed.put(seen.task().id(), seen));
+        if (batch.initial()) {
+            tasks.clear();
+        }
+        for (WatchBatch.Change change : batch.changes()) {
+            tasks.remove(change.key());
+            if (change instanceof WatchBatch.Change.Put put) {
+                StoredTask.read(put.entry()).ifPresent(task -> add(task, delayed, nowNanos));
+            }
+        }
+        List<String> before = tickets.list();
+        if (tickets.apply(batch) && !tickets.list().containsAll(before)) {
+            contended(nowNanos);
+        }
+    }
+
+    /** Adds a task. A delay that is already running does not start again with a new watch, or when another consumer stores its rest. */
+    private void add(StoredTask task, Map<String, Seen> delayed, long nowNanos) {
+        long nanos = task.delay().toNanos();
+        Seen earlier = delayed.get(task.id());
+        if (earlier != null && earlier.task().deliveries() == task.deliveries()) {
+            nanos = Math.min(nanos, earlier.readyNanos() - nowNanos);
+        }
+        tasks.put(task.key(), new Seen(task, nowNanos + nanos));
+    }
+
+    /** Forgets a task that this client is about to take. */
+    void remove(StoredTask task) {
+        tasks.remove(task.key());
+    }
+
+    /** Lets this client wait for its turn again, because it has lost a race or a consumer has left tasks to all others. */
+    void contended(long nowNanos) {
+        contendedNanos = nowNanos;
+    }
+
+    /** Returns the tasks that a consumer should take now, the oldest first. It never skips a task that could be taken. */
+    List<StoredTask> due(String consumer, long nowNanos) {
+        int count = Math.max(1, tickets.size());
+        int own = tickets.list().indexOf(consumer);
+        return free().filter(seen -> nowNanos - seen.readyNanos() >= 0)
+                .sorted(Comparator.comparing(Seen::task, StoredTask.OLDEST_FIRST))
+                .takeWhile(seen -> Math.min(nowNanos - seen.readyNanos(), nowNanos - contendedNanos)
+                        >= patienceNanos(
+                                Math.floorMod(seen.task().slot() + seen.task().deliveries() - own, count)))
+                .map(Seen::task)
+                .toList();
+    }
+
+    /** Returns after which time a task may be due although nothing has changed; empty if no task is free. */
+    Optional<Duration> untilDue(long nowNanos) {
+        return free().map(seen -> seen.readyNanos() - nowNanos)
+                .map(nanos -> nanos > 0 ? Duration.ofNanos(nanos) : PATIENCE)
+                .min(Comparator.naturalOrder());
+    }
+
+    /** Returns whether an older task than the given one is free and has no delay. */
+    boolean hasFreeTaskBefore(StoredTask task) {
+        return free().map(Seen::task)
+                .anyMatch(other -> other.delay().isZero() && StoredTask.OLDEST_FIRST.compare(other, task) < 0);
+    }
+
+    /** Returns whether the queue has no other consumer than the given one. */
+    boolean isAlone(String consumer) {
+        return tickets.list().equals(List.of(consumer));
+    }
+
+    /** Returns whether a task has a delay, even one that is over. */
+    boolean hasDelays() {
+        return delayed().findAny().isPresent();
+    }
+
+    /** Returns the rest of the delay of the oldest tasks that have one. */
+    Map<StoredTask, Duration> remainingDelays(int maxTasks, long nowNanos) {
+        Map<StoredTask, Duration> remaining = new LinkedHashMap<>();
+        delayed()
+                .sorted(Comparator.comparing(Seen::task, StoredTask.OLDEST_FIRST))
+                .limit(maxTasks)
+                .forEach(seen ->
+                        remaining.put(seen.task(), Duration.ofNanos(Math.max(0, seen.readyNanos() - nowNanos))));
+        return remaining;
+    }
+
+    private Stream<Seen> delayed() {
+        return tasks.values().stream().filter(seen -> !seen.task().delay().isZero());
+    }
+
+    /** Returns the tasks that are not set aside and have no consumer. A ticket that is gone never returns. */
+    private Stream<Seen> free() {
+        Set<String> consumers = Set.copyOf(tickets.list());
+        return tasks.values().stream()
+                .filter(seen -> !seen.task().isWornOut())
+                .filter(seen ->
+                        seen.task().consumer().filter(consumers::contains).isEmpty());
+    }
+
+    /** Returns how long a consumer waits that is at some place in the turn. The places double with each step, so that the last one need not wait long. */
+    private static long patienceNanos(int place) {
+        return PATIENCE.toNanos() * (Integer.SIZE - Integer.numberOfLeadingZeros(place));
+    }
+}

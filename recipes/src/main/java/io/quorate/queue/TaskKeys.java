@@ -1,0 +1,62 @@
+package io.quorate.queue;
+
+import io.quorate.Key;
+import java.util.List;
+
+/** Where the data of a task queue is; see the package. */
+public final class TaskKeys {
+
+    /** The longest path from the root to a key that has children. */
+    public static final String LONGEST_PATH = "/tasks/taken";
+
+    private final Key root;
+    private final Key tasks;
+    private final Key open;
+    private final Key taken;
+    private final Key slots;
+    private final Key payloads;
+
+    /** Creates the keys below a root. */
+    public TaskKeys(Key root) {
+        this.root = root;
+        this.tasks = root.child("tasks");
+        this.open = tasks.child("open");
+        this.taken = tasks.child("taken");
+        this.slots = root.child("slots");
+        this.payloads = root.child("payloads");
+    }
+
+    Key root() {
+        return root;
+    }
+
+    /** Returns the key above all tasks and consumers. */
+    Key tasks() {
+        return tasks;
+    }
+
+    Key open() {
+        return open;
+    }
+
+    Key taken() {
+        return taken;
+    }
+
+    Key slots() {
+        return slots;
+    }
+
+    Key slot(int number) {
+        return slots.child(Integer.toString(number));
+    }
+
+    Key payload(String id) {
+        return payloads.child(id);
+    }
+
+    /** Returns all keys that only have entries below them, children before their parents. */
+    List<Key> parents() {
+        return List.of(open, taken, slots, payloads, tasks, root);
+    }
+}

@@ -1,0 +1,359 @@
+package io.quorate.queue;
+import io.quorate.recipe.RecipeKeys;
+
+import static io.quorate.internal.Printable.printable;
+
+import io.quorate.Bytes;
+import io.quorate.Commit;
+import io.quorate.CommitFailedException;
+import io.quorate.CommitFailedException.Reason;
+import io.quorate.CommitResult;
+import io.quorate.Entry;
+import io.quorate.Guard;
+import io.quorate.Key;
+import io.quorate.Op;
+import io.quorate.TooLargeException;
+import io.quorate.recipe.Backoff;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.Failures;
+import io.quorate.lease.TicketNote;
+import io.quorate.spi.Listing;
+import io.quorate.spi.Read;
+import io.quorate.spi.Session;
+import io.quorate.spi.Snapshot;
+import io.quorate.spi.TicketName;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+
+/** Changes and reads the entries of one queue. Safe for use by many threads. */
+final class TaskStore {
+
+    /** The largest payload that is part of the task's entry, which every waiting consumer reads and every change writes again. */
+    static final int MAX_BYTES_HERE = 1024;
+
+    /** The number of slots that are tried before all of them are listed. */
+    private static final int ATTEMPTS = 3;
+
+    private final RecipeContext context;
+    private final String name;
+    private final TaskKeys keys;
+    private final AtomicLong ids;
+
+    /**
+     * Creates it.
+     *
+     * @param ids counts the tasks that the client has put, into any queue
+     */
+    TaskStore(RecipeContext context, String name, TaskKeys keys, AtomicLong ids) {
+        this.context = context;
+        this.name = name;
+        this.keys = keys;
+        this.ids = ids;
+    }
+
+    String name() {
+        return name;
+    }
+
+    TaskKeys keys() {
+        return keys;
+    }
+
+    // ---- putting
+
+    /** Adds a task; fails if there is no room. */
+    CompletableFuture<Void> put(Bytes payload, TaskQueueOptions options) {
+        if (payload.size() > TaskQueue.MAX_PAYLOAD_BYTES) {
+            throw new TooLargeException(
+                    "bytes in a task of queue '" + name + "'", TaskQueue.MAX_PAYLOAD_BYTES, payload.size());
+        }
+        return context.call(session -> new Putting(session, payload, options).attempt(ATTEMPTS));
+    }
+
+    /** The search for a slot on one session. */
+    private final class Putting {
+
+        private final Session session;
+        private final Bytes payload;
+        private final TaskQueueOptions options;
+
+        Putting(Session session, Bytes payload, TaskQueueOptions options) {
+            this.session = session;
+            this.payload = payload;
+            this.options = options;
+        }
+
+        CompletableFuture<Void> attempt(int attempts) {
+            long number = ids.incrementAndGet();
+            int slot = scattered(number);
+            CompletableFuture<Void> attempt = attempts > 0 ? commit(number, slot) : search(number, slot);
+            // Other clients change nothing here but slots.
+            return attempt.exceptionallyCompose(Failures.ifOutdated(() -> attempt(attempts - 1)));
+        }
+
+        /** Returns a slot that is far from those of the tasks that this client has put before. */
+        private int scattered(long number) {
+            int hash = (int) (session.id().value() + number) * 0x9E3779B9;
+            return (int) ((Integer.toUnsignedLong(hash) * options.capacity()) >>> Integer.SIZE);
+        }
+
+        private CompletableFuture<Void> commit(long number, int slot) {
+            return commit(number, slot, new Op.Create(keys.slot(slot), null, Op.Lifetime.PERSISTENT));
+        }
+
+        private CompletableFuture<Void> commit(long number, int slot, Op slotChange) {
+            String id = Long.toHexString(session.id().value()) + "-" + number;
+            boolean here = payload.size() <= MAX_BYTES_HERE;
+            StoredTask task = new StoredTask(
+                    keys.open(),
+                    id,
+                    0,
+                    0,
+                    Instant.EPOCH,
+                    slot,
+                    0,
+                    options.maxDeliveries(),
+                    0,
+                    Duration.ZERO,
+                    Optional.empty(),
+                    here ? Optional.of(payload) : Optional.empty());
+            Commit.Builder commit = Commit.builder().op(slotChange).create(task.key(), task.value());
+            if (!here) {
+                commit.create(keys.payload(id), payload);
+            }
+            return session.commit(commit.build()).thenApply(done -> null);
+        }
+
+        /** Looks for a free slot, beginning at one. */
+        private CompletableFuture<Void> search(long number, int first) {
+            return session.list(keys.slots(), Listing.Content.ENTRIES, Read.SYNCED)
+                    .thenCompose(listing -> {
+                        Map<Key, Entry> taken = new HashMap<>();
+                        listing.entries().forEach(entry -> taken.put(entry.key(), entry));
+                        Optional<Integer> free = IntStream.range(0, options.capacity())
+                                .mapToObj(offset -> (first + offset) % options.capacity())
+                                .filter(slot -> !taken.containsKey(keys.slot(slot)))
+                                .findFirst();
+                        return free.map(slot -> commit(number, slot)).orElseGet(() -> reclaim(number, taken));
+                    });
+        }
+
+        /** Uses a slot without a task, which remains if an operator has deleted the task. Without one, the queue is full. */
+        private CompletableFuture<Void> reclaim(long number, Map<Key, Entry> taken) {
+            return session.snapshot(keys.tasks()).thenCompose(snapshot -> {
+                Tasks tasks = new Tasks(snapshot);
+                Set<Integer> used = new HashSet<>();
+                tasks.all.forEach(task -> used.add(task.slot()));
+                for (int slot = 0; slot < options.capacity(); slot++) {
+                    Entry abandoned = taken.get(keys.slot(slot));
+                    if (abandoned != null && !used.contains(slot) && tasks.isComplete) {
+                        return commit(number, slot, new Op.Update(abandoned.key(), null, abandoned.modRevision()));
+                    }
+                }
+                return CompletableFuture.failedFuture(new TaskQueueFullException(name, options.capacity(), (int)
+                        tasks.all.stream().filter(tasks::isSetAside).count()));
+            });
+        }
+    }
+
+    // ---- changing
+
+    /** Returns the version of a free task that a consumer creates when it takes the task. */
+    StoredTask taken(StoredTask task, String ticket) {
+        return task.next(keys.taken(), task.deliveries() + 1, task.released(), Duration.ZERO, Optional.of(ticket));
+    }
+
+    /** Returns the version of a task whose delivery has failed. It waits for its next delivery, or is set aside. */
+    StoredTask failed(StoredTask task, TaskQueueOptions options) {
+        return task.isWornOut()
+                ? task.next(keys.taken(), task.deliveries(), task.released(), Duration.ZERO, Optional.empty())
+                : delayed(task, retryDelay(task.failures(), options));
+    }
+
+    /** The first retry follows at once. Then the delay doubles with each failure. */
+    private static Duration retryDelay(int failures, TaskQueueOptions options) {
+        Backoff backoff = new Backoff(options.firstRetryDelay(), options.longestRetryDelay());
+        Duration delay = Duration.ZERO;
+        for (int failure = 2; failure <= failures; failure++) {
+            delay = backoff.next();
+        }
+        return delay;
+    }
+
+    /** Returns the version of a task that waits for some time before its next delivery. */
+    StoredTask delayed(StoredTask task, Duration delay) {
+        Duration stored = delay.truncatedTo(ChronoUnit.MILLIS);
+        return task.next(keys.open(), task.deliveries(), task.released(), stored, Optional.empty());
+    }
+
+    /** Returns the version of a task that its consumer gives back without a failure. */
+    StoredTask released(StoredTask task) {
+        return waiting(task, task.deliveries(), task.released() + 1);
+    }
+
+    /** Returns the version of a task that was taken, but that no caller has received. */
+    StoredTask withdrawn(StoredTask task) {
+        return waiting(task, task.deliveries() - 1, task.released());
+    }
+
+    private StoredTask waiting(StoredTask task, int deliveries, int released) {
+        return task.next(keys.open(), deliveries, released, Duration.ZERO, Optional.empty());
+    }
+
+    /** Removes the keys of the queue if it has neither tasks nor consumers. The future never fails. */
+    CompletableFuture<Void> removeIfEmpty() {
+        Session session = context.openSession();
+        return session == null ? CompletableFuture.completedFuture(null) : RecipeKeys.removeEmpty(session, keys.parents());
+    }
+
+    /** Returns a commit that replaces a version of a task by the next one, if it is still the present version. */
+    static Commit.Builder replacing(StoredTask task, StoredTask next) {
+        return Commit.builder().delete(task.key()).create(next.key(), next.value());
+    }
+
+    /** Commits the removal of a task together with other guards and changes, which come first in the commit. */
+    CompletableFuture<CommitResult> remove(Session session, StoredTask task, List<Guard> guards, List<Op> changes) {
+        List<Key> doomed = new ArrayList<>(List.of(task.key(), keys.slot(task.slot())));
+        if (task.payload().isEmpty()) {
+            doomed.add(keys.payload(task.id()));
+        }
+        return remove(session, doomed, guards, changes);
+    }
+
+    private CompletableFuture<CommitResult> remove(
+            Session session, List<Key> doomed, List<Guard> guards, List<Op> changes) {
+        List<Op> all = new ArrayList<>(changes);
+        doomed.forEach(key -> all.add(new Op.Delete(key, Op.ANY_REVISION)));
+        return session.commit(new Commit(guards, all)).exceptionallyCompose(failure -> {
+            // An operator may have deleted a part of the task, but without its first entry there is no task.
+            if (Failures.of(failure) instanceof CommitFailedException refused
+                    && refused.reason() == Reason.NO_SUCH_KEY
+                    && doomed.indexOf(refused.key()) > 0) {
+                return remove(
+                        session,
+                        doomed.stream()
+                                .filter(key -> !key.equals(refused.key()))
+                                .toList(),
+                        guards,
+                        changes);
+            }
+            return CompletableFuture.failedFuture(failure);
+        });
+    }
+
+    /** Deletes a task if it has not changed since the view. */
+    CompletableFuture<Boolean> delete(TaskQueue.Task seen) {
+        return change(
+                seen,
+                (session, task) -> remove(session, task, List.of(), List.of())
+                        .thenCompose(done -> removeIfEmpty().thenApply(removed -> done)));
+    }
+
+    /** Offers a task to the consumers again if it has not changed since the view, and no consumer had it then. */
+    CompletableFuture<Boolean> putBack(TaskQueue.Task seen) {
+        return seen.consumer().isPresent()
+                ? CompletableFuture.completedFuture(false)
+                : change(
+                        seen,
+                        (session, task) -> session.commit(
+                                replacing(task, waiting(task, 0, 0)).build()));
+    }
+
+    /** A change of a task, which fails if the task has changed. */
+    private interface Change {
+        CompletableFuture<CommitResult> begin(Session session, StoredTask task);
+    }
+
+    private CompletableFuture<Boolean> change(TaskQueue.Task seen, Change change) {
+        Key key = seen.key();
+        return context.call(session -> session.get(key, Read.SYNCED).thenCompose(entry -> {
+                    Optional<StoredTask> task = entry.flatMap(StoredTask::read);
+                    if (task.isEmpty() || !key.startsWith(keys.tasks())) {
+                        return CompletableFuture.completedFuture(false);
+                    }
+                    return change.begin(session, task.get())
+                            .thenApply(done -> true)
+                            .exceptionallyCompose(failure -> {
+                                boolean changed = Failures.of(failure) instanceof CommitFailedException refused
+                                        && refused.key().equals(key);
+                                return changed
+                                        ? CompletableFuture.completedFuture(false)
+                                        : CompletableFuture.failedFuture(failure);
+                            });
+                }));
+    }
+
+    // ---- reading
+
+    /** The tasks and consumers of a queue at one revision. */
+    private static final class Tasks {
+        private final Map<String, String> owners = new HashMap<>();
+        private final List<StoredTask> all = new ArrayList<>();
+
+        /** Whether there is nothing that a newer release may have written. */
+        private boolean isComplete = true;
+
+        Tasks(Snapshot snapshot) {
+            for (Entry entry : snapshot.entries()) {
+                if (TicketName.isReserved(entry.key().name())) {
+                    owners.put(entry.key().name(), TicketNote.of(entry.value()).owner());
+                } else if (entry.key().name().startsWith("~")) {
+                    Optional<StoredTask> task = StoredTask.read(entry);
+                    task.ifPresent(all::add);
+                    isComplete &= task.isPresent();
+                }
+            }
+            all.sort(StoredTask.OLDEST_FIRST);
+        }
+
+        /** Returns the owner name of the client that works on a task, if one does. */
+        Optional<String> owner(StoredTask task) {
+            return task.consumer().map(owners::get);
+        }
+
+        boolean isSetAside(StoredTask task) {
+            return task.isWornOut() && owner(task).isEmpty();
+        }
+    }
+
+    /** Reads all tasks. */
+    CompletableFuture<TaskQueue.View> view() {
+        return context.call(session -> session.snapshot(keys.root()).thenApply(this::view));
+    }
+
+    private TaskQueue.View view(Snapshot snapshot) {
+        Tasks tasks = new Tasks(snapshot);
+        Map<Key, Bytes> values = new HashMap<>();
+        snapshot.entries().forEach(entry -> entry.optionalValue().ifPresent(value -> values.put(entry.key(), value)));
+        List<TaskQueue.Task> waiting = new ArrayList<>();
+        List<TaskQueue.Task> taken = new ArrayList<>();
+        List<TaskQueue.Task> setAside = new ArrayList<>();
+        for (StoredTask task : tasks.all) {
+            Optional<String> owner = tasks.owner(task);
+            List<TaskQueue.Task> list = owner.isPresent() ? taken : task.isWornOut() ? setAside : waiting;
+            list.add(new TaskQueue.Task(
+                    task.key(),
+                    task.payload().orElseGet(() -> values.getOrDefault(keys.payload(task.id()), Bytes.EMPTY)),
+                    task.deliveries(),
+                    task.since(),
+                    owner));
+        }
+        return new TaskQueue.View(waiting, taken, setAside);
+    }
+
+    @Override
+    public String toString() {
+        return printable("task queue '" + name + "'");
+    }
+}

@@ -1,0 +1,36 @@
+package io.quorate.recipe;
+
+import java.time.Duration;
+
+/** Pauses that double up to a limit. Not safe for use by many threads. */
+public final class Backoff {
+
+    private final Duration first;
+    private final Duration longest;
+    private Duration next;
+
+    /**
+     * Creates pauses that begin with the first one.
+     *
+     * @param first the first pause; positive
+     * @param longest at least the first
+     */
+    public Backoff(Duration first, Duration longest) {
+        this.first = first;
+        this.longest = longest;
+        this.next = first;
+    }
+
+    /** Returns the pause to make now. */
+    public Duration next() {
+        Duration current = next;
+        // Compared before doubling, so that no limit is too large to be doubled.
+        next = current.compareTo(longest.dividedBy(2)) >= 0 ? longest : current.multipliedBy(2);
+        return current;
+    }
+
+    /** Begins with the first pause again. */
+    public void reset() {
+        next = first;
+    }
+}

@@ -1,0 +1,76 @@
+package io.quorate.recipe;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Executor;
+import io.quorate.internal.EscapingLogger;
+import java.util.function.Consumer;
+import io.quorate.BackendUnavailableException;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Runs the user's callbacks, on the client's own threads or on the user's executor. Safe for use by many threads.
+ *
+ * <p>If that executor refuses a task, {@link #execute} keeps the task and submits it again until the client is closed.
+ * A recipe can therefore rely on each task.
+ */
+public interface CallbackExecutor extends Executor {
+
+    /**
+     * Runs a task unless the executor refuses it now. Use it with {@link #complete} or {@link #deliver} for a result
+     * that a caller waits for.
+     *
+     * @throws RejectedExecutionException if the executor refuses the task, with any exception
+     */
+    void executeNow(Runnable task);
+
+    /** Returns whether the calling thread runs a callback of this client. */
+    boolean isCurrent();
+
+    /**
+     * Runs the completion of a future exactly once: on an executor, or in the call if that refuses it, because the
+     * caller that waits must be notified.
+     */
+    static void complete(Executor executor, Runnable completion) {
+        // An executor may throw and run the task all the same.
+        AtomicBoolean begun = new AtomicBoolean();
+        Runnable once = () -> {
+            if (begun.compareAndSet(false, true)) {
+                completion.run();
+            }
+        };
+        try {
+            executor.execute(once);
+        } catch (Throwable e) {
+            EscapingLogger.of(CallbackExecutor.class).debug("The callback executor refused a completion, which runs in the call", e);
+            once.run();
+        }
+    }
+
+    /**
+     * Delivers a grant on an executor. If the executor refuses, the sender takes it back, so that others do not wait.
+     *
+     * @param what the grant, for the message of the failure
+     * @param delivery runs on the executor
+     * @param takingBack runs in the call instead, with the failure that the receiver should get
+     */
+    static void deliver(
+            Executor executor, Object what, Runnable delivery, Consumer<BackendUnavailableException> takingBack) {
+        // An executor may run the task and throw all the same.
+        AtomicBoolean decided = new AtomicBoolean();
+        try {
+            executor.execute(() -> {
+                if (decided.compareAndSet(false, true)) {
+                    delivery.run();
+                }
+            });
+        } catch (Throwable e) {
+            if (decided.compareAndSet(false, true)) {
+                takingBack.accept(new BackendUnavailableException(
+                        BackendUnavailableException.Reason.OVERLOADED,
+                        what + " was granted and given back, because the callback executor takes no tasks;"
+                                + " try again, or use an executor that does not reject",
+                        e));
+            }
+        }
+    }
+
+}

@@ -1,0 +1,112 @@
+package io.quorate.recipe;
+
+import io.quorate.Entry;
+import io.quorate.Key;
+import io.quorate.spi.TicketName;
+import io.quorate.spi.WatchBatch;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * The tickets of one queue, first come first, as the batches of a watch on its subtree show them. Used by one thread at a time.
+ *
+ * @param <T> what a ticket is read as
+ */
+public final class OrderedTickets<T> {
+
+    private final Key queue;
+    private final Function<Entry, T> reader;
+
+    /** The revisions at which the tickets were created. No two tickets of a queue share one. */
+    private final Map<Key, Long> created = new HashMap<>();
+
+    /** The same revisions, in order, and beside each its ticket. Lists, because they are copied far more often than changed. */
+    private final List<Long> revisions = new ArrayList<>();
+
+    private final List<T> tickets = new ArrayList<>();
+
+    /** Creates an empty list. */
+    public OrderedTickets(Key queue, Function<Entry, T> reader) {
+        this.queue = queue;
+        this.reader = reader;
+    }
+
+    /** Applies a batch and returns whether it may have changed the tickets. */
+    public boolean apply(WatchBatch batch) {
+        if (batch.initial()) {
+            clear();
+        }
+        boolean changed = batch.initial();
+        for (WatchBatch.Change change : batch.changes()) {
+            changed |= apply(change);
+        }
+        return changed;
+    }
+
+    /** Applies one change and returns whether it concerns a ticket of the queue. */
+    public boolean apply(WatchBatch.Change change) {
+        return change instanceof WatchBatch.Change.Put put ? put(put.entry()) : remove(change.key());
+    }
+
+    /** Forgets all tickets, because a batch with the whole state follows. */
+    public void clear() {
+        created.clear();
+        revisions.clear();
+        tickets.clear();
+    }
+
+    private boolean put(Entry entry) {
+        Key key = entry.key();
+        if (!TicketName.isReserved(key.name()) || !key.isChildOf(queue)) {
+            return false;
+        }
+        T ticket = reader.apply(entry);
+        Long before = created.put(key, entry.createRevision());
+        if (before != null && before == entry.createRevision()) {
+            tickets.set(Collections.binarySearch(revisions, before), ticket);
+            return true;
+        }
+        if (before != null) {
+            removeAt(before);
+        }
+        // A new ticket is the last one, but a first batch comes in the order of the keys.
+        int place = -1 - Collections.binarySearch(revisions, entry.createRevision());
+        revisions.add(place, entry.createRevision());
+        tickets.add(place, ticket);
+        return true;
+    }
+
+    private boolean remove(Key key) {
+        Long before = created.remove(key);
+        if (before != null) {
+            removeAt(before);
+        }
+        return before != null;
+    }
+
+    private void removeAt(long revision) {
+        int place = Collections.binarySearch(revisions, revision);
+        revisions.remove(place);
+        tickets.remove(place);
+    }
+
+    /** Returns the tickets. */
+    public List<T> list() {
+        return List.copyOf(tickets);
+    }
+
+    /** Returns the number of tickets. */
+    public int size() {
+        return tickets.size();
+    }
+
+    /** Returns the first ticket. */
+    public Optional<T> first() {
+        return tickets.isEmpty() ? Optional.empty() : Optional.of(tickets.get(0));
+    }
+}

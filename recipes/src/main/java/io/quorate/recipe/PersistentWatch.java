@@ -1,0 +1,179 @@
+package io.quorate.recipe;
+
+import io.quorate.Key;
+import io.quorate.QuorateException;
+import io.quorate.SessionClosedException;
+import io.quorate.Subscription;
+import io.quorate.spi.Read;
+import io.quorate.spi.Session;
+import io.quorate.spi.SessionState;
+import io.quorate.spi.Watch;
+import io.quorate.spi.WatchBatch;
+import io.quorate.spi.WatchListener;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The watch of one key, carried from session to session: whenever there is none, it is set on the client's next one.
+ *
+ * <p>A new session knows nothing of what the one before has seen, and may be served by a member that lags behind. So it
+ * reads the key once as it is now, after which nothing older can arrive, before it watches.
+ *
+ * <p>Confined to an executor that runs its tasks one at a time, but for {@link #isConnected()}.
+ */
+public final class PersistentWatch {
+
+    /** Receives the updates of the watch, on its executor. */
+    public interface Listener {
+        /** Brings the view up to date. An initial batch carries the whole state. */
+        void onBatch(WatchBatch batch);
+
+        /** There is a session; a status that its predecessor owned is gone. */
+        default void onSession(Session session) {}
+
+        /** The backend cannot be reached, or refuses; another attempt follows. */
+        void onUnavailable(QuorateException cause);
+
+        /** The client is closed; nothing follows. */
+        void onClosed(QuorateException cause);
+    }
+
+    private final Executor executor;
+    private final Key key;
+    private final Watch.Scope scope;
+    private final Listener listener;
+    private final SessionLoop sessions;
+
+    /** Whether the next batch must not be older than a state that is known already. */
+    private boolean began;
+
+    private @Nullable Subscription watch;
+    private volatile @Nullable Session current;
+
+    /**
+     * Creates a watch that {@link #connect()} starts.
+     *
+     * @param executor runs one task at a time, and calls the listener
+     */
+    public PersistentWatch(RecipeContext context, Executor executor, Key key, Watch.Scope scope, Listener listener) {
+        this.executor = executor;
+        this.key = key;
+        this.scope = scope;
+        this.listener = listener;
+        this.sessions = new SessionLoop(context, executor, this::connected, this::unavailable);
+    }
+
+    /** Connects as {@link #connect()} does, and makes sure that the first batch is not older than this call. */
+    public void connectToLatest() {
+        requireLatest();
+        connect();
+    }
+
+    void requireLatest() {
+        began = true;
+    }
+
+    /** Asks for a session and watches on it. */
+    public void connect() {
+        sessions.connect();
+    }
+
+    /** Returns whether there is a connected session on which the state has arrived. */
+    public boolean isConnected() {
+        Session session = current;
+        return session != null && session.state() == SessionState.CONNECTED;
+    }
+
+    /** Stops watching. */
+    public void close() {
+        sessions.close();
+        current = null;
+        if (watch != null) {
+            watch.close();
+            watch = null;
+        }
+    }
+
+    private void connected(Session session) {
+        listener.onSession(session);
+        if (!began || key.isRoot()) {
+            watch(session);
+            return;
+        }
+        session.get(key, Read.LATEST)
+                .whenComplete((entry, failure) -> executor.execute(() -> {
+                    if (failure == null) {
+                        watch(session);
+                    } else {
+                        sessions.retry(Failures.of(failure));
+                    }
+                }));
+    }
+
+    private void watch(Session session) {
+        if (sessions.isClosed()) {
+            return;
+        }
+        try {
+            watch = session.watch(key, scope, new Batches(session));
+        } catch (QuorateException e) {
+            sessions.retry(e);
+        }
+    }
+
+    /** Passes on what arrives on one session. Batches that arrive while the executor is busy become one. */
+    private final class Batches implements WatchListener {
+        private final Session session;
+        private final AtomicReference<@Nullable WatchBatch> pending = new AtomicReference<>();
+
+        Batches(Session session) {
+            this.session = session;
+        }
+
+        @Override
+        public void onBatch(WatchBatch batch) {
+            WatchBatch before = pending.getAndUpdate(
+                    earlier -> earlier == null ? batch : WatchBatch.merge(List.of(earlier, batch)));
+            if (before == null) {
+                executor.execute(this::deliver);
+            }
+        }
+
+        private void deliver() {
+            WatchBatch batch = pending.getAndSet(null);
+            if (sessions.isClosed() || batch == null) {
+                return;
+            }
+            began = true;
+            sessions.succeeded();
+            current = session;
+            listener.onBatch(batch);
+        }
+
+        @Override
+        public void onEnd(QuorateException cause) {
+            executor.execute(() -> over(cause));
+        }
+
+        private void over(QuorateException cause) {
+            watch = null;
+            current = null;
+            if (session.state().isTerminal()) {
+                connect();
+            } else {
+                sessions.retry(cause);
+            }
+        }
+    }
+
+    private void unavailable(QuorateException cause) {
+        current = null;
+        if (sessions.isClosed()) {
+            listener.onClosed(cause);
+        } else {
+            listener.onUnavailable(cause);
+        }
+    }
+}

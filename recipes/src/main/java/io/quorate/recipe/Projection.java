@@ -1,0 +1,36 @@
+package io.quorate.recipe;
+import java.util.function.Function;
+import java.util.SortedMap;
+import io.quorate.Key;
+import io.quorate.Entry;
+
+import io.quorate.spi.WatchBatch;
+
+/**
+ * Computes a watcher's state from the batches of a watch. Used by one thread at a time.
+ *
+ * @param <T> the state; immutable
+ */
+public interface Projection<T> {
+
+    /** Returns the state of a place where nothing has ever been. */
+    T empty();
+
+    /** Applies a batch and returns the state at its revision, or the same object as before if the batch changes nothing in it. */
+    T apply(WatchBatch batch);
+
+    /**
+     * Returns a projection of all recipes of one kind. It maps their names to their states, except for the empty ones.
+     *
+     * @param root the key above all names
+     * @param projections creates the projection of one recipe from its key
+     */
+    static <T> Projection<SortedMap<String, T>> byName(Key root, Function<Key, Projection<T>> projections) {
+        return new NamedProjection<>(root, projections);
+    }
+
+    /** Returns a projection to the entries themselves. It copies the map for each change. */
+    static Projection<SortedMap<Key, Entry>> entries() {
+        return new EntryProjection();
+    }
+}

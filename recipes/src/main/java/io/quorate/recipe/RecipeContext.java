@@ -1,0 +1,272 @@
+package io.quorate.recipe;
+import io.quorate.Watcher;
+import io.quorate.TimeoutExceededException;
+import io.quorate.spi.Ticker;
+import java.util.function.Supplier;
+import io.quorate.Subscription;
+import java.util.SortedMap;
+import io.quorate.SessionClosedException;
+import io.quorate.spi.Session;
+import io.quorate.spi.Read;
+import io.quorate.QuorateListener;
+import io.quorate.OutcomeUnknownException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import io.quorate.Key;
+import io.quorate.InvalidKeyException;
+import java.util.function.Function;
+import java.util.concurrent.Executor;
+import io.quorate.Entry;
+import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.concurrent.CompletableFuture;
+import java.time.temporal.ChronoUnit;
+
+/**
+ * The services of one client for its recipes: sessions, threads, time, events and closing. Safe for use by many
+ * threads. Quorate implements this interface, and later releases may add methods.
+ *
+ * <p>Unless a method says otherwise, its future completes on a session's event loop, where code must not block. Pass a
+ * future through {@link #onCallbackExecutor} before you return it to a user.
+ */
+public interface RecipeContext extends RecipeHost {
+
+    /** Returns this context. */
+    @Override
+    default RecipeContext context() {
+        return this;
+    }
+
+    // ---- settings and keys
+
+    /** Returns the name of this client, which people see in listings. */
+    String ownerName();
+
+    /** Returns the timeout with which sessions are opened. */
+    Duration sessionTimeout();
+
+    /** Returns how long a blocking operation without a timeout of its own waits for the backend. */
+    Duration operationTimeout();
+
+    /**
+     * Returns the key of a recipe that is a queue: {@code /locks/orders} for the lock {@code orders}. See {@link
+     * RecipeKeys} for the form.
+     *
+     * @param root the key above all names of this kind of recipe
+     * @throws InvalidKeyException if the name breaks the grammar of keys, or leaves no room for tickets
+     */
+    default Key key(Key root, String name) {
+        return key(root, name, "");
+    }
+
+    /**
+     * Returns the key of a recipe that has its queues below that key. Otherwise like {@link #key(Key, String)}.
+     *
+     * @param longestPath the longest path from that key to a queue, with a leading slash
+     */
+    Key key(Key root, String name, String longestPath);
+
+    // ---- the backend
+
+    /**
+     * Returns the open session, or opens one. Callers that wait receive it in the order of their calls. The future
+     * fails with {@link SessionClosedException} if the client or its backend is closed.
+     */
+    CompletableFuture<Session> session();
+
+    /** Returns the open session, or {@code null} if there is none at the moment. It opens none. */
+    @Nullable
+    Session openSession();
+
+    /**
+     * Runs an operation on the open session. If that session expires before the operation has an effect, it runs again
+     * on the next one. Cancelling the returned future cancels the operation.
+     */
+    <T> CompletableFuture<T> call(Function<Session, CompletableFuture<T>> operation);
+
+    /**
+     * Changes an entry by compare-and-set: reads it, asks a function, commits, and repeats if another client was
+     * faster. Cancelling the future stops further attempts.
+     *
+     * @param change may run several times, on the event loop. If it throws, the future fails with that exception
+     */
+    default <T> CompletableFuture<T> update(Key key, Function<Optional<Entry>, Update<T>> change) {
+        return update(key, Runnable::run, change);
+    }
+
+    /** Changes an entry as {@link #update(Key, Function)} does, and runs the function on an executor. */
+    default <T> CompletableFuture<T> update(Key key, Executor executor, Function<Optional<Entry>, Update<T>> change) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        Update.run(this, key, Read.SYNCED, executor, change, result);
+        return result;
+    }
+
+    /**
+     * Watches a key and everything below it, from session to session, until the watcher or the client is closed.
+     *
+     * @param kind the kind of recipe for messages, such as {@code group}
+     * @throws SessionClosedException if the client is closed
+     */
+    default <T> Watcher<T> watch(String kind, String name, Key key, Projection<T> projection) {
+        CachingWatcher<T> watcher = new CachingWatcher<>(this, kind, name, key, projection);
+        watcher.begin();
+        return watcher;
+    }
+
+    // ---- blocking
+
+    /**
+     * Begins an operation and waits for its result. Meanwhile this thread may run tasks of the event loop, or let
+     * virtual time pass. After a timeout or an interrupt the operation is cancelled; a result that arrives first is
+     * returned.
+     *
+     * @param operation its future must not complete on the callback executor, whose only thread may be this one
+     * @param onTimeout creates the exception to throw when the time is over
+     * @throws IllegalStateException on the event loop, which would wait for itself. The operation has not begun
+     * @throws InterruptedException if the thread is interrupted before or during the wait
+     */
+    <T> T await(
+            Duration timeout, Supplier<CompletableFuture<T>> operation, Supplier<? extends RuntimeException> onTimeout)
+            throws InterruptedException;
+
+    /**
+     * Waits for an operation that changes nothing, at most for the operation timeout. Otherwise like {@link
+     * #await(Duration, Supplier, Supplier)}.
+     *
+     * @param what the operation as the subject of a sentence, such as {@code reading the queue}
+     * @throws TimeoutExceededException if the time is over
+     */
+    default <T> T await(String what, Supplier<CompletableFuture<T>> operation) throws InterruptedException {
+        Duration timeout = operationTimeout();
+        return await(timeout, operation, () -> new TimeoutExceededException(what, timeout, "the backend did not answer"));
+    }
+
+    /**
+     * Waits for the confirmation of a change. Otherwise like {@link #await(Duration, Supplier, Supplier)}.
+     *
+     * @param what the change as the subject of a sentence
+     * @param advice what the user should do before trying again, as an imperative
+     * @throws OutcomeUnknownException if the time is over, because the change may have happened
+     */
+    default <T> T awaitChange(String what, String advice, Duration timeout, Supplier<CompletableFuture<T>> change)
+            throws InterruptedException {
+        return await(timeout, change, () -> new OutcomeUnknownException(
+                what + " was not confirmed within " + timeout + " and may have happened; " + advice,
+                new TimeoutExceededException(what, timeout, "the backend did not answer")));
+    }
+
+    /** Waits for the confirmation of a change, at most for the operation timeout. */
+    default <T> T awaitChange(String what, String advice, Supplier<CompletableFuture<T>> change)
+            throws InterruptedException {
+        return awaitChange(what, advice, operationTimeout(), change);
+    }
+
+    /** Waits without a timeout. Otherwise like {@link #await(Duration, Supplier, Supplier)}. */
+    default <T> T awaitForever(Supplier<CompletableFuture<T>> operation) throws InterruptedException {
+        return await(ChronoUnit.FOREVER.getDuration(), operation, () -> new IllegalStateException("waited forever"));
+    }
+
+    /**
+     * Refuses a blocking call on the event loop, which would wait for itself. The methods that wait do this too.
+     *
+     * @throws IllegalStateException on the event loop
+     */
+    void ensureNotInEventLoop();
+
+    /** Returns false on the event loop and in a callback, where waiting for another callback could deadlock. */
+    boolean mayBlock();
+
+    // ---- threads and time
+
+    /** Returns the executor for the user's callbacks, which are usually short. */
+    CallbackExecutor callbackExecutor();
+
+    /** Returns the executor for the user's long tasks. Each one gets a thread. */
+    Executor taskExecutor();
+
+    /**
+     * Returns a future that completes as the given one does, but on the callback executor, and without the wrappers
+     * that dependent stages put around a failure. If the executor refuses, it completes in the call.
+     */
+    default <T extends @Nullable Object> CompletableFuture<T> onCallbackExecutor(CompletableFuture<T> future) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        var unused = future.whenComplete((value, failure) -> CallbackExecutor.complete(callbackExecutor()::executeNow, () -> {
+            if (failure == null) {
+                result.complete(value);
+            } else {
+                result.completeExceptionally(Failures.cause(failure));
+            }
+        }));
+        return result;
+    }
+
+    /** Returns the client's clock for durations, which is virtual in a simulation. */
+    Ticker ticker();
+
+    /**
+     * Runs a task once after a delay on {@link #ticker()}, unless the client has closed by then. A recipe usually
+     * prefers a {@link Timer}.
+     *
+     * @param delay not negative; of any length
+     * @param task runs on a thread of the client, and must not block
+     * @return closes to cancel the task
+     */
+    Subscription schedule(Duration delay, Runnable task);
+
+    // ---- events
+
+    /** Returns whether the client has a listener. If not, a recipe need not measure anything. */
+    boolean hasListener();
+
+    /** Delivers an event to the client's listener, if it has one. Never waits and never throws. */
+    void emit(QuorateListener.Event event);
+
+    // ---- sharing and closing
+
+    /**
+     * Returns the client's only instance of a class, for state that all its recipes of one kind share.
+     *
+     * @param factory creates the instance at the first call. It receives the client's own context, and must not call
+     *     this method
+     */
+    <T> T shared(Class<T> type, Function<RecipeContext, T> factory);
+
+    /**
+     * Returns a context for recipes that are parts of another one. They emit no events, and the client does not close
+     * them: their owner does both.
+     */
+    RecipeContext forParts();
+
+    /**
+     * Refuses to begin something that would outlive the client.
+     *
+     * @throws SessionClosedException if the client has begun to close. In a context {@linkplain #forParts() for
+     *     parts}, only once it {@linkplain #isClosed() is closed}
+     */
+    void ensureOpen();
+
+    /** Returns whether the client has stopped its recipes and takes no more operations. */
+    boolean isClosed();
+
+    /**
+     * Registers an action for the first step of closing the client, while its session is still open. If that step has
+     * begun, the action runs at once. {@link Recipe} does this for its subclasses.
+     *
+     * @param action must not block. The client waits for its future, which must complete even while the backend is down
+     * @return closes to forget the action
+     */
+    Subscription onClose(Supplier<? extends CompletableFuture<?>> action);
+
+    /**
+     * Registers an action for the second step of closing, for something that the tasks of other recipes may need until
+     * they have stopped. Otherwise like {@link #onClose}.
+     */
+    Subscription onCloseLast(Supplier<? extends CompletableFuture<?>> action);
+
+    /**
+     * Registers an action for the last step of closing. The session's event loop runs it, and then closes the session
+     * in the same task. Leases end here, before the backend can grant them to another client. The registration lasts
+     * as long as the client.
+     */
+    void beforeSessionCloses(Consumer<Session> action);
+}

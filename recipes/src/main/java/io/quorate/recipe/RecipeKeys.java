@@ -1,0 +1,111 @@
+package io.quorate.recipe;
+import io.quorate.spi.Session;
+import java.util.concurrent.CompletableFuture;
+import io.quorate.Commit;
+import java.util.ArrayList;
+import java.util.stream.Stream;
+import io.quorate.CommitFailedException.Reason;
+
+import io.quorate.InvalidKeyException;
+import io.quorate.Key;
+import io.quorate.spi.TicketName;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Turns the name of a lock, a configuration or any other recipe into a key.
+ *
+ * <p>Names often come from user input. The keys of two names never lie below each other, so that no name reaches into the
+ * queue or the entries of another one: every segment but the last ends with {@code ~}, and no last segment does. The lock
+ * {@code orders/42} is the queue {@code /locks/orders~/42}. A {@code ~} in a name is written {@code ~0}, and {@code ~1} marks a
+ * segment that would otherwise read as a ticket.
+ */
+public final class RecipeKeys {
+
+    private RecipeKeys() {}
+
+    /**
+     * Returns the key of a name.
+     *
+     * @param recipe the key above all names of a recipe
+     * @throws io.quorate.InvalidKeyException if the name breaks the grammar of keys, or the key would be too long
+     */
+    public static Key of(Key recipe, String name) {
+        Key plain = recipe.resolve(name);
+        String relative = name.startsWith("/") ? name.substring(1) : name;
+        if (relative.indexOf('/') < 0 && relative.indexOf('~') < 0 && !TicketName.isReserved(relative)) {
+            return plain;
+        }
+        StringBuilder path = new StringBuilder();
+        for (String segment : relative.split("/", -1)) {
+            path.append(path.isEmpty() ? "" : "~/").append(segment.replace("~", "~0"));
+            if (TicketName.isReserved(segment)) {
+                path.append("~1");
+            }
+        }
+        return recipe.resolve(path.toString());
+    }
+
+    /** Returns whether a key below that of a recipe is no name itself, but has names below it. */
+    public static boolean isAboveNames(Key key) {
+        return key.name().endsWith("~");
+    }
+
+    /**
+     * Returns the name that has a key; empty if no name has it, because another program created the entry.
+     *
+     * @param recipe the key above all names of a recipe
+     * @param key a key below it
+     */
+    public static Optional<String> nameOf(Key recipe, Key key) {
+        List<String> path =
+                key.segments().subList(recipe.segments().size(), key.segments().size());
+        String name = path.stream().map(RecipeKeys::decoded).collect(Collectors.joining("/"));
+        try {
+            return Optional.of(name).filter(found -> of(recipe, found).equals(key));
+        } catch (InvalidKeyException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static String decoded(String segment) {
+        String last = segment.endsWith("~") ? segment.substring(0, segment.length() - 1) : segment;
+        String plain = last.endsWith("~1") ? last.substring(0, last.length() - 2) : last;
+        return plain.replace("~0", "~");
+    }
+
+    /**
+     * Deletes keys one by one, and stops at the first one that has children. The future never fails.
+     *
+     * @param keys keys without a value, children before their parents. The last one is the key of the recipe's name; the keys
+     *     {@linkplain #removeEmptyAbove above it} follow
+     */
+    public static CompletableFuture<Void> removeEmpty(Session session, List<Key> keys) {
+        List<Key> all = new ArrayList<>(keys);
+        all.addAll(above(keys.get(keys.size() - 1)));
+        return removeEach(session, all);
+    }
+
+    /** Deletes the empty keys that {@link #of} puts above a name with slashes. The future never fails. */
+    public static CompletableFuture<Void> removeEmptyAbove(Session session, Key name) {
+        return removeEach(session, above(name));
+    }
+
+    private static List<Key> above(Key name) {
+        return Stream.iterate(
+                        name.parent().orElseThrow(),
+                        RecipeKeys::isAboveNames,
+                        key -> key.parent().orElseThrow())
+                .toList();
+    }
+
+    private static CompletableFuture<Void> removeEach(Session session, List<Key> keys) {
+        if (keys.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return Failures.commit(session, Commit.builder().delete(keys.get(0)).build())
+                .handle((done, failure) -> failure == null || Reason.NO_SUCH_KEY.isReasonOf(Failures.of(failure)))
+                .thenCompose(isGone -> removeEach(session, isGone ? keys.subList(1, keys.size()) : List.of()));
+    }
+}

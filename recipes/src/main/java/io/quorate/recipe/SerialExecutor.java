@@ -1,0 +1,106 @@
+package io.quorate.recipe;
+
+import io.quorate.internal.EscapingLogger;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Runs the callbacks of one handle on an executor, one at a time and in order.
+ *
+ * <p>A callback that throws is logged with the name of the handle and does not keep the next one from running. If the executor refuses to run
+ * them, the callbacks wait and run with the next one. The caller that hands a callback over never sees a failure of the user's code.
+ */
+public final class SerialExecutor implements Executor {
+
+    private static final Logger log = EscapingLogger.of(SerialExecutor.class);
+
+    private final String name;
+    private final Executor executor;
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Queue<Runnable> tasks = new ArrayDeque<>();
+
+    /** The run that was handed over to the executor and has not ended. */
+    private @Nullable Drain current;
+
+    /** Creates it for the handle of the given name. */
+    public SerialExecutor(String name, Executor executor) {
+        this.name = name;
+        this.executor = executor;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        Drain next;
+        lock.lock();
+        try {
+            tasks.add(task);
+            if (current != null) {
+                return;
+            }
+            next = new Drain();
+            current = next;
+        } finally {
+            lock.unlock();
+        }
+        try {
+            executor.execute(next);
+        } catch (Throwable e) {
+            if (next.withdraw()) {
+                log.warn("The callback executor takes no tasks; callbacks of {} wait for the next one", name, e);
+            }
+        }
+    }
+
+    /** One run through the callbacks that wait, until there are none. */
+    private final class Drain implements Runnable {
+
+        private boolean begun;
+
+        @Override
+        public void run() {
+            for (Runnable task = next(); task != null; task = next()) {
+                try {
+                    task.run();
+                } catch (Throwable e) {
+                    log.error("A callback of {} threw", name, e);
+                }
+            }
+        }
+
+        private @Nullable Runnable next() {
+            lock.lock();
+            try {
+                if (current != this) {
+                    // The executor has refused this run, and takes it all the same.
+                    return null;
+                }
+                begun = true;
+                Runnable task = tasks.poll();
+                if (task == null) {
+                    current = null;
+                }
+                return task;
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        /** Withdraws this run unless it has begun; returns whether that was possible. */
+        private boolean withdraw() {
+            lock.lock();
+            try {
+                if (begun) {
+                    return false;
+                }
+                current = null;
+                return true;
+            } finally {
+                lock.unlock();
+            }
+        }
+    }
+}

@@ -1,0 +1,67 @@
+package io.quorate.recipe;
+import io.quorate.internal.Durations;
+import io.quorate.Subscription;
+import io.quorate.spi.Session;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Executor;
+import java.time.Duration;
+import java.util.function.BiFunction;
+
+/** Runs one task after a delay. Setting the timer again replaces the task. Confined to its executor. */
+public final class Timer {
+
+    private final BiFunction<Duration, Runnable, Subscription> scheduler;
+    private final Executor executor;
+    private Subscription pending = () -> {};
+    private long generation;
+
+    /**
+     * Creates a timer on the client's clock, which also runs while there is no session.
+     *
+     * @param executor runs one task at a time, among them the timer's
+     */
+    public Timer(RecipeContext context, Executor executor) {
+        this.scheduler = context::schedule;
+        this.executor = executor;
+    }
+
+    /**
+     * Creates a timer on the event loop of a session. It needs no further thread, and ends with the session.
+     *
+     * @param executor runs one task at a time, among them the timer's
+     */
+    public Timer(Session session, Executor executor) {
+        this.scheduler = (delay, task) -> {
+            try {
+                return session.eventLoop().schedule(task, Durations.capped(delay));
+            } catch (RejectedExecutionException e) {
+                return () -> {};
+            }
+        };
+        this.executor = executor;
+    }
+
+    /**
+     * Replaces the task.
+     *
+     * @param delay not negative
+     */
+    public void set(Duration delay, Runnable task) {
+        cancel();
+        long own = generation;
+        pending = scheduler.apply(delay, () -> executor.execute(() -> {
+            // The task may have been replaced while it waited for the executor.
+            if (own == generation) {
+                generation++;
+                task.run();
+            }
+        }));
+    }
+
+    /** Cancels the task, if there is one. */
+    public void cancel() {
+        generation++;
+        pending.close();
+        pending = () -> {};
+    }
+}

@@ -1,0 +1,109 @@
+package io.quorate.recipe;
+import static java.util.Objects.requireNonNull;
+import io.quorate.spi.Read;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import java.util.List;
+import io.quorate.Key;
+import io.quorate.Guard;
+import java.util.function.Function;
+import java.util.concurrent.Executor;
+import io.quorate.Entry;
+import java.util.function.Consumer;
+import java.util.concurrent.CompletableFuture;
+import io.quorate.Commit;
+import io.quorate.Bytes;
+import java.util.stream.Stream;
+
+/**
+ * The decision of one attempt of {@link RecipeContext#update}: what becomes of the entry, and what the caller receives.
+ * Immutable.
+ *
+ * @param <T> the result
+ */
+public final class Update<T> {
+
+    private final @Nullable Bytes value;
+    private final boolean deletes;
+    private final List<Guard> guards;
+    private final T result;
+
+    private Update(@Nullable Bytes value, boolean deletes, List<Guard> guards, T result) {
+        this.value = value;
+        this.deletes = deletes;
+        this.guards = guards;
+        this.result = result;
+    }
+
+    /** Returns the decision to store a value. A missing entry is created. */
+    public static <T> Update<T> put(Bytes value, T result) {
+        return new Update<>(requireNonNull(value, "value"), false, List.of(), result);
+    }
+
+    /** Returns the decision to delete the entry, if it exists. */
+    public static <T> Update<T> delete(T result) {
+        return new Update<>(null, true, List.of(), result);
+    }
+
+    /** Returns the decision to change nothing. */
+    public static <T> Update<T> keep(T result) {
+        return new Update<>(null, false, List.of(), result);
+    }
+
+    /** Returns the same decision under one more guard. If the guard fails, so does the update. */
+    public Update<T> guardedBy(Guard guard) {
+        return new Update<>(value, deletes, Stream.concat(guards.stream(), Stream.of(guard)).toList(), result);
+    }
+
+    /** Reads, decides and commits until no other client was faster, or until the result is cancelled. */
+    static <T> void run(
+            RecipeContext context,
+            Key key,
+            Read mode,
+            Executor executor,
+            Function<Optional<Entry>, Update<T>> change,
+            CompletableFuture<T> result) {
+        Consumer<Read> repeat = next -> run(context, key, next, executor, change, result);
+        var unused = context.call(session -> session.get(key, mode))
+                .thenComposeAsync(
+                        found -> result.isDone()
+                                ? CompletableFuture.<Void>completedFuture(null)
+                                : change.apply(found).carryOut(context, key, found, mode, repeat, result),
+                        executor)
+                .exceptionally(failure -> {
+                    result.completeExceptionally(Failures.cause(failure));
+                    return null;
+                });
+    }
+
+    private CompletableFuture<Void> carryOut(
+            RecipeContext context,
+            Key key,
+            Optional<Entry> found,
+            Read mode,
+            Consumer<Read> repeat,
+            CompletableFuture<T> outcome) {
+        Commit.Builder commit = Commit.builder();
+        guards.forEach(commit::guard);
+        if (value != null) {
+            Bytes stored = value;
+            found.ifPresentOrElse(entry -> commit.update(entry, stored), () -> commit.create(key, stored));
+        } else if (deletes && found.isPresent()) {
+            commit.delete(found.get());
+        } else {
+            // No commit will notice an outdated read, so this decision needs the latest state.
+            if (mode == Read.LATEST) {
+                outcome.complete(result);
+            } else {
+                repeat.accept(Read.LATEST);
+            }
+            return CompletableFuture.completedFuture(null);
+        }
+        return context.call(session -> session.commit(commit.build()))
+                .thenRun(() -> outcome.complete(result))
+                .exceptionallyCompose(Failures.ifOutdated(() -> {
+                    repeat.accept(mode);
+                    return CompletableFuture.completedFuture(null);
+                }));
+    }
+}

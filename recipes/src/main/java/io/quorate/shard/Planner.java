@@ -1,0 +1,329 @@
+package io.quorate.shard;
+
+import io.quorate.Bytes;
+import io.quorate.Commit;
+import io.quorate.CommitFailedException;
+import io.quorate.Entry;
+import io.quorate.SessionId;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.Failures;
+import io.quorate.recipe.Timer;
+import io.quorate.spi.Ticker;
+import io.quorate.internal.EscapingLogger;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Replaces the plan when it no longer fits the members. Every member does so: the one that joined first at once, and the others
+ * after a pause, in case it does not. If two of them commit a plan at the same time, one fails and looks again.
+ *
+ * <p>Confined to the flow of the owner.
+ */
+final class Planner {
+
+    /** How long each member waits for the one that joined before it. */
+    private static final Duration PATIENCE = Duration.ofMillis(200);
+
+    /** The most members that wait one after the other. The others wait as long as the last of these. */
+    private static final int MOST_PATIENT = 5;
+
+    private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+
+    /**
+     * After a join, the planner may move so many shards to members that have fewer shards of other services. The limit
+     * keeps planners with different views of those services from moving a shard back and forth.
+     */
+    private static final int SPREADS_PER_JOIN = 3;
+
+    /** The time after a join in which the plans of the other services change as well. */
+    private static final Duration SETTLING = Duration.ofMillis(500);
+
+    private static final Logger log = EscapingLogger.of(Planner.class);
+
+    private final RecipeContext context;
+    private final String name;
+    private final int shards;
+    private final ShardKeys keys;
+    private final ShardView view;
+    private final ShardLoads loads;
+    private final LongSupplier self;
+    private final Executor serialExecutor;
+    private final Timer timer;
+    private final Timer graceTimer;
+    private final Timer settlingTimer;
+    private final Ticker ticker;
+
+    /** When members of the plan were first seen to be absent. */
+    private final Map<Long, Long> absentSince = new HashMap<>();
+
+    /** Set while the plan has another number of shards and no member with that number is present. */
+    private @Nullable Vacancy vacancy;
+
+    private record Vacancy(long planRevision, long observer, long sinceNanos) {}
+
+    private int spreads;
+    private boolean isClosed;
+    private boolean isCommitting;
+    private boolean isMoving;
+
+    /**
+     * Creates a planner that is idle until {@link #changed}.
+     *
+     * @param self returns the revision at which this member joined, 0 while it is no member
+     */
+    Planner(
+            RecipeContext context,
+            String name,
+            int shards,
+            ShardKeys keys,
+            ShardView view,
+            ShardLoads loads,
+            LongSupplier self,
+            Executor serialExecutor) {
+        this.context = context;
+        this.name = name;
+        this.shards = shards;
+        this.keys = keys;
+        this.view = view;
+        this.loads = loads;
+        this.self = self;
+        this.serialExecutor = serialExecutor;
+        this.timer = new Timer(context, serialExecutor);
+        this.graceTimer = new Timer(context, serialExecutor);
+        this.settlingTimer = new Timer(context, serialExecutor);
+        this.ticker = context.ticker();
+    }
+
+    /** Called when the plan or the members have changed. */
+    void changed() {
+        if (isClosed) {
+            return;
+        }
+        if (!isCommitting) {
+            view.plan().ifPresent(plan -> loads.put(name, plan, view.members()));
+        }
+        int before = 0;
+        for (Member member : members()) {
+            if (member.joined() == self.getAsLong()) {
+                if (before == 0 && member.weight() > 0) {
+                    look();
+                } else {
+                    timer.set(PATIENCE.multipliedBy(Math.min(Math.max(1, before), MOST_PATIENT)), this::look);
+                }
+                return;
+            }
+            // A member that leaves may have closed its other services, and no longer knows their loads.
+            before += member.weight() > 0 ? 1 : 0;
+        }
+    }
+
+    /** Called when a shard has another owner, on which the next moves may have waited. */
+    void ownerChanged() {
+        if (isMoving) {
+            changed();
+        }
+    }
+
+    void close() {
+        timer.cancel();
+        graceTimer.cancel();
+        settlingTimer.cancel();
+        loads.remove(name);
+        isClosed = true;
+    }
+
+    /** Returns the members that are configured with the same number of shards as this one. */
+    private List<Member> members() {
+        return view.members().stream().filter(member -> member.fits(shards)).toList();
+    }
+
+    private void look() {
+        if (isClosed || isCommitting || self.getAsLong() == 0 || !mayPlan()) {
+            return;
+        }
+        List<Member> members = members();
+        Plan before = view.plan().filter(plan -> plan.shards() == shards).orElseGet(() -> actual(members));
+        int moving = moving(before, members);
+        isMoving = moving > 0;
+        int maxMoves = Math.max(1, shards / 10) - moving;
+        ToIntFunction<Member> loadElsewhere = loads.outside(name, members);
+        Plan next = Balance.next(before, members, expired(before, members), maxMoves, loadElsewhere);
+        int joined = next.slots().size() - before.slots().size();
+        if (joined > 0) {
+            spreads += joined * SPREADS_PER_JOIN;
+        } else if (spreads > 0 && maxMoves > 0 && next.equals(before)) {
+            next = Balance.spread(before, members, loadElsewhere);
+            spreads -= next.equals(before) ? 0 : 1;
+        }
+        if (!view.plan().equals(Optional.of(next))) {
+            loads.put(name, next, members);
+            if (spreads > 0) {
+                settlingTimer.set(SETTLING, this::settled);
+            }
+            commit(next);
+        }
+    }
+
+    /** Looks at the other services for the last time, unless that moves another shard. */
+    private void settled() {
+        look();
+        if (!isCommitting && !isMoving) {
+            spreads = 0;
+        } else if (spreads > 0 && !isClosed) {
+            settlingTimer.set(SETTLING, this::settled);
+        }
+    }
+
+    /** Returns false while the stored plan, or the lack of one, is up to instances of another release. */
+    private boolean mayPlan() {
+        Plan plan = view.plan().orElse(null);
+        if (plan != null && view.members().stream().noneMatch(member -> member.fits(plan.shards()))) {
+            return isAbandoned(plan);
+        }
+        vacancy = null;
+        if (plan != null) {
+            return plan.shards() == shards;
+        }
+        boolean isUnreadable = view.planEntry().flatMap(Entry::optionalValue).isPresent();
+        return view.members().stream()
+                .noneMatch(member ->
+                        (isUnreadable && !member.isUnderstood()) || (!member.fits(shards) && ownsAny(member)));
+    }
+
+    private boolean ownsAny(Member member) {
+        return IntStream.range(0, ShardOwner.MAX_SHARDS).anyMatch(shard -> isOwnedBy(shard, member.session()));
+    }
+
+    /**
+     * Returns whether the members of a plan with another number of shards have had the time to return. After an outage
+     * or a restart, an instance with a wrong number may merely be the first one that is back.
+     */
+    private boolean isAbandoned(Plan plan) {
+        long revision = view.planEntry().orElseThrow().modRevision();
+        Vacancy seen = vacancy;
+        if (seen == null || seen.planRevision() != revision || seen.observer() != self.getAsLong()) {
+            seen = new Vacancy(revision, self.getAsLong(), ticker.nanos());
+            vacancy = seen;
+        }
+        long wait = context.sessionTimeout().toNanos();
+        for (Plan.Slot slot : plan.slots()) {
+            wait = Math.max(wait, graceNanos(slot, plan));
+        }
+        long left = wait - (ticker.nanos() - seen.sinceNanos());
+        if (left > 0) {
+            graceTimer.set(Duration.ofNanos(left), this::changed);
+            return false;
+        }
+        log.warn("No instance of '{}' with {} shards is left. The service now has {}", name, plan.shards(), shards);
+        return true;
+    }
+
+    /** Returns how long a slot is reserved: not at all if its instance has returned with another number of shards. */
+    private long graceNanos(Plan.Slot slot, Plan plan) {
+        boolean hasReturned = view.members().stream()
+                .anyMatch(member -> member.name().equals(slot.name()) && !member.fits(plan.shards()));
+        return hasReturned ? 0 : slot.returnGrace().toNanos();
+    }
+
+    private void commit(Plan next) {
+        Bytes value = next.format();
+        Commit commit = view.planEntry()
+                .map(read -> Commit.builder().update(read, value))
+                .orElseGet(() -> Commit.builder().create(keys.plan(), value))
+                .build();
+        isCommitting = true;
+        context.call(session -> session.commit(commit))
+                .whenComplete((result, failure) -> serialExecutor.execute(() -> {
+                    isCommitting = false;
+                    if (isClosed || failure == null || Failures.of(failure) instanceof CommitFailedException) {
+                        // Another member was faster, or the next moves can follow.
+                        changed();
+                    } else {
+                        log.warn(
+                                "The plan for the shards of '{}' could not be written, and is tried again: {}",
+                                name,
+                                failure);
+                        timer.set(RETRY_DELAY, this::look);
+                    }
+                }));
+    }
+
+    /** Returns the plan that the owners follow by themselves, for a service whose plan is missing. */
+    private Plan actual(List<Member> members) {
+        BitSet seen = new BitSet();
+        List<Plan.Slot> slots = new ArrayList<>();
+        for (Member member : members) {
+            List<Integer> owned = new ArrayList<>();
+            for (int shard = 0; shard < shards; shard++) {
+                if (!seen.get(shard) && isOwnedBy(shard, member.session())) {
+                    seen.set(shard);
+                    owned.add(shard);
+                }
+            }
+            if (!owned.isEmpty()) {
+                slots.add(new Plan.Slot(member.name(), member.joined(), member.returnGrace(), owned, 0));
+            }
+        }
+        return new Plan(shards, slots);
+    }
+
+    private boolean isOwnedBy(int shard, @Nullable SessionId session) {
+        return view.owner(shard)
+                .filter(owner -> owner.session().equals(session))
+                .isPresent();
+    }
+
+    /** Returns how many shards still have another owner than a plan says. */
+    private int moving(Plan plan, List<Member> members) {
+        Map<Long, @Nullable SessionId> sessions = new HashMap<>();
+        members.forEach(member -> sessions.put(member.joined(), member.session()));
+        int moving = 0;
+        for (Plan.Slot slot : plan.slots()) {
+            SessionId session = sessions.get(slot.member());
+            for (int shard : session == null ? List.<Integer>of() : slot.owned()) {
+                moving += view.owner(shard).isPresent() && !isOwnedBy(shard, session) ? 1 : 0;
+            }
+        }
+        return moving;
+    }
+
+    /** Returns the absent members whose shards are no longer reserved, and looks again when that is so for the next one. */
+    private Set<Long> expired(Plan plan, List<Member> members) {
+        Set<Long> present = new HashSet<>();
+        members.forEach(member -> present.add(member.joined()));
+        Set<Long> absent = new HashSet<>();
+        Set<Long> expired = new HashSet<>();
+        long now = ticker.nanos();
+        long next = Long.MAX_VALUE;
+        for (Plan.Slot slot : plan.slots()) {
+            if (!present.contains(slot.member())) {
+                absent.add(slot.member());
+                long since = absentSince.computeIfAbsent(slot.member(), first -> now);
+                long left = graceNanos(slot, plan) - (now - since);
+                if (left <= 0) {
+                    expired.add(slot.member());
+                } else {
+                    next = Math.min(next, left);
+                }
+            }
+        }
+        absentSince.keySet().retainAll(absent);
+        if (next < Long.MAX_VALUE) {
+            graceTimer.set(Duration.ofNanos(next), this::changed);
+        }
+        return expired;
+    }
+}

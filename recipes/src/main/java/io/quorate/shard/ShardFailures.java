@@ -1,0 +1,211 @@
+package io.quorate.shard;
+
+import io.quorate.recipe.Backoff;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.Timer;
+import io.quorate.spi.Ticker;
+import io.quorate.internal.EscapingLogger;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+
+/**
+ * Tracks the shards that fail on this instance, and decides which of them it declines.
+ *
+ * <p>The instance declines a shard after {@value #MAX_FAILURES} failures in a row. After a pause it accepts all shards
+ * again, on probation: the first failure then begins a pause that is twice as long.
+ *
+ * <p>Confined to the flow of the owner, except for {@link #causes()}.
+ */
+final class ShardFailures {
+
+    private static final int MAX_FAILURES = 5;
+
+    /** The longest pause, as a multiple of the first. */
+    private static final int LONGEST_PAUSE = 16;
+
+    /** A body that has run for so long counts as working. */
+    private static final Duration RECOVERY = Duration.ofSeconds(1);
+
+    /** Failures that are further apart are not in a row. A probation lasts as long. */
+    private static final long STABLE_NANOS = Duration.ofMinutes(2).toNanos();
+
+    private static final Logger log = EscapingLogger.of(ShardFailures.class);
+
+    private final RecipeContext context;
+    private final Executor serialExecutor;
+    private final String service;
+    private final Runnable onChange;
+    private final Ticker ticker;
+    private final Backoff pauses;
+    private final Timer pauseTimer;
+    private final Map<Integer, Failure> failures = new HashMap<>();
+    private boolean isPausing;
+    private boolean hasPaused;
+    private long pauseEndedNanos;
+    private boolean isClosed;
+    private volatile SortedMap<Integer, Throwable> causes = Collections.emptySortedMap();
+
+    /** The recent failures of one shard. */
+    private final class Failure {
+        private final Timer recovery = new Timer(context, serialExecutor);
+        private Throwable cause;
+        private int inARow;
+        private long lastNanos;
+
+        /** Whether the instance still tries to serve the shard, without success. */
+        private boolean isFailing;
+
+        private boolean isDeclined;
+
+        Failure(Throwable cause) {
+            this.cause = cause;
+        }
+    }
+
+    /**
+     * Creates it without failures.
+     *
+     * @param onChange called by the flow when {@link #declined()} may have changed
+     */
+    ShardFailures(RecipeContext context, Executor serialExecutor, String service, Duration firstPause, Runnable onChange) {
+        this.context = context;
+        this.serialExecutor = serialExecutor;
+        this.service = service;
+        this.onChange = onChange;
+        this.ticker = context.ticker();
+        this.pauses = new Backoff(firstPause, firstPause.multipliedBy(LONGEST_PAUSE));
+        this.pauseTimer = new Timer(context, serialExecutor);
+    }
+
+    /** Returns the last failure of each shard that fails or is declined. */
+    SortedMap<Integer, Throwable> causes() {
+        return causes;
+    }
+
+    Set<Integer> declined() {
+        Set<Integer> declined = new TreeSet<>(failures.keySet());
+        declined.removeIf(shard -> !isDeclined(shard));
+        return declined;
+    }
+
+    private boolean isDeclined(int shard) {
+        Failure failure = failures.get(shard);
+        return failure != null && failure.isDeclined;
+    }
+
+    /** Called when a body begins. */
+    void began(int shard) {
+        Failure failure = failures.get(shard);
+        if (failure != null) {
+            failure.recovery.set(RECOVERY, () -> {
+                failure.isFailing = false;
+                failure.isDeclined = false;
+                publish();
+            });
+        }
+    }
+
+    /** Called when a body or a claim has failed. */
+    void failed(int shard, Throwable cause) {
+        record(shard, cause, isOnProbation());
+    }
+
+    /** Called when this instance cannot try a shard again for a while. */
+    void blocked(int shard, Throwable cause) {
+        record(shard, cause, true);
+    }
+
+    /** Called when a body has returned by itself, or no longer blocks its shard. */
+    void forget(int shard) {
+        Failure failure = failures.remove(shard);
+        if (failure != null) {
+            failure.recovery.cancel();
+            publish();
+        }
+    }
+
+    /** Called when this instance no longer stands for a shard. */
+    void left(int shard) {
+        Failure failure = failures.get(shard);
+        if (failure != null && failure.isDeclined) {
+            failure.recovery.cancel();
+            failure.isFailing = false;
+        } else {
+            forget(shard);
+        }
+    }
+
+    void close() {
+        isClosed = true;
+        pauseTimer.cancel();
+        failures.values().forEach(failure -> failure.recovery.cancel());
+        failures.clear();
+    }
+
+    private void record(int shard, Throwable cause, boolean declinesAtOnce) {
+        if (isClosed) {
+            return;
+        }
+        long now = ticker.nanos();
+        Failure failure = failures.computeIfAbsent(shard, first -> new Failure(cause));
+        failure.recovery.cancel();
+        failure.cause = cause;
+        failure.inARow = now - failure.lastNanos < STABLE_NANOS ? Math.min(failure.inARow + 1, MAX_FAILURES) : 1;
+        failure.lastNanos = now;
+        failure.isFailing = true;
+        if (!failure.isDeclined && (declinesAtOnce || failure.inARow == MAX_FAILURES)) {
+            log.warn("This instance offers shard {} of '{}' to the others: {}", shard, service, cause.toString());
+            failure.isDeclined = true;
+            pause();
+        }
+        publish();
+    }
+
+    private boolean isOnProbation() {
+        return hasPaused && ticker.nanos() - pauseEndedNanos < STABLE_NANOS;
+    }
+
+    private void pause() {
+        if (!isPausing) {
+            if (!isOnProbation()) {
+                pauses.reset();
+            }
+            isPausing = true;
+            pauseTimer.set(pauses.next(), this::endPause);
+        }
+    }
+
+    private void endPause() {
+        isPausing = false;
+        if (declined().isEmpty()) {
+            return;
+        }
+        hasPaused = true;
+        pauseEndedNanos = ticker.nanos();
+        failures.values().removeIf(failure -> failure.isDeclined && !failure.isFailing);
+        if (!declined().isEmpty()) {
+            // No other member has taken these shards.
+            pause();
+        }
+        publish();
+    }
+
+    private void publish() {
+        SortedMap<Integer, Throwable> latest = new TreeMap<>();
+        failures.forEach((shard, failure) -> {
+            if (failure.isFailing || failure.isDeclined) {
+                latest.put(shard, failure.cause);
+            }
+        });
+        causes = latest;
+        onChange.run();
+    }
+}

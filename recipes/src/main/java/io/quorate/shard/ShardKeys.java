@@ -1,0 +1,55 @@
+package io.quorate.shard;
+
+import io.quorate.Key;
+
+/** Where the data of a service with shards is. */
+public final class ShardKeys {
+
+    private static final String OWNERS = "owners";
+
+    /** The longest path from the root to a queue of tickets. */
+    public static final String LONGEST_PATH = "/" + OWNERS + "/" + (ShardOwner.MAX_SHARDS - 1);
+
+    private final Key root;
+    private final Key plan;
+    private final Key members;
+    private final Key owners;
+
+    /** Creates the keys below a root. */
+    public ShardKeys(Key root) {
+        this.root = root;
+        this.plan = root.child("plan");
+        this.members = root.child("members");
+        this.owners = root.child(OWNERS);
+    }
+
+    /** Returns the key above all others. */
+    public Key root() {
+        return root;
+    }
+
+    Key plan() {
+        return plan;
+    }
+
+    Key members() {
+        return members;
+    }
+
+    Key owners() {
+        return owners;
+    }
+
+    Key owners(int shard) {
+        return owners.child(Integer.toString(shard));
+    }
+
+    /** Returns the shard of a queue of owners; -1 if it is another program's. */
+    static int shard(Key queue) {
+        try {
+            return Integer.parseInt(queue.name());
+        } catch (NumberFormatException e) {
+            return -1;
+        }
+    }
+}

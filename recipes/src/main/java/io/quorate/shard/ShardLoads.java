@@ -1,0 +1,63 @@
+package io.quorate.shard;
+
+import io.quorate.SessionId;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The plans of all services in which one client takes part. A planner uses them to prefer the instances that have few
+ * shards of other services. They are only a hint, and may be out of date. Thread-safe.
+ */
+public final class ShardLoads {
+
+    private final Map<String, List<Load>> services = new ConcurrentHashMap<>();
+
+    private record Load(String name, @Nullable SessionId session, int shards) {}
+
+    /** Creates it without services. */
+    public ShardLoads() {}
+
+    /** Records the latest plan of a service. */
+    void put(String service, Plan plan, List<Member> members) {
+        Map<Long, @Nullable SessionId> sessions = new HashMap<>();
+        members.forEach(member -> sessions.put(member.joined(), member.session()));
+        services.put(
+                service,
+                plan.slots().stream()
+                        .map(slot -> new Load(
+                                slot.name(),
+                                sessions.get(slot.member()),
+                                slot.owned().size()))
+                        .toList());
+    }
+
+    void remove(String service) {
+        services.remove(service);
+    }
+
+    /**
+     * Returns how many shards of other services each member of a service has. Instances may share a name, so the
+     * session identifies them. The name counts only for shards of other sessions, such as one before a restart.
+     */
+    ToIntFunction<Member> outside(String service, List<Member> members) {
+        Set<@Nullable SessionId> sessions = new HashSet<>();
+        members.forEach(member -> sessions.add(member.session()));
+        List<Load> loads = services.entrySet().stream()
+                .filter(other -> !other.getKey().equals(service))
+                .flatMap(other -> other.getValue().stream())
+                .toList();
+        return member -> loads.stream()
+                .filter(load -> sessions.contains(load.session())
+                        ? Objects.equals(load.session(), member.session())
+                        : load.name().equals(member.name()))
+                .mapToInt(Load::shards)
+                .sum();
+    }
+}

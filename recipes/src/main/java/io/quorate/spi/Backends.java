@@ -1,0 +1,101 @@
+package io.quorate.spi;
+import io.quorate.Quorate;
+
+import static io.quorate.internal.Printable.printable;
+import static java.util.Objects.requireNonNull;
+
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.ServiceLoader;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Finds the backend that a URI names among the providers on the class path or module path: for code that puts something
+ * around it, as {@link io.quorate.breaker.GuardedBackend} does, before it opens a client. All others call
+ * {@link Quorate#open(String)}.
+ */
+public final class Backends {
+
+    private static final String EXAMPLE = "zookeeper://host1:2181,host2:2181/namespace";
+
+    private static final Pattern SCHEME = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]*:");
+
+    private static final Pattern HOST_AND_PORT = Pattern.compile("[^:/]+:[0-9]+([,/?]|$)");
+
+    private static final Pattern SEVERAL_HOSTS = Pattern.compile("[^:/]+://[^/?#,]*,[^/?#]*");
+
+    private Backends() {}
+
+    /**
+     * Creates a backend, which the caller closes. Nothing is started and nothing is contacted yet.
+     *
+     * @throws IllegalArgumentException if the URI is malformed or no provider knows its scheme
+     */
+    public static Backend create(String uri) {
+        URI parsed = parse(uri);
+        String scheme = parsed.getScheme();
+        List<BackendProvider> others = new ArrayList<>();
+        for (ServiceLoader<BackendProvider> providers : loaders()) {
+            for (BackendProvider provider : providers) {
+                if (provider.schemes().contains(scheme.toLowerCase(Locale.ROOT))) {
+                    return provider.create(parsed);
+                }
+                others.add(provider);
+            }
+        }
+        throw unknown(scheme, others);
+    }
+
+    /**
+     * Returns the providers that the loader of this library sees, and then those of the thread. The thread alone is not enough: in an executable
+     * jar the threads of the common pool do not know the application, and in an application server they may know another one.
+     */
+    private static List<ServiceLoader<BackendProvider>> loaders() {
+        return List.of(
+                ServiceLoader.load(BackendProvider.class, Backends.class.getClassLoader()),
+                ServiceLoader.load(BackendProvider.class));
+    }
+
+    /** Reads a URI. A malformed one may contain a password, so neither the message nor the cause repeats it. */
+    private static URI parse(String uri) {
+        requireNonNull(uri, "uri");
+        // A connect string, such as localhost:2181, would pass for a URI with a scheme.
+        if (!SCHEME.matcher(uri).lookingAt() || HOST_AND_PORT.matcher(uri).lookingAt()) {
+            throw new IllegalArgumentException(
+                    "a backend URI begins with a scheme, as in " + EXAMPLE + " or embedded:");
+        }
+        try {
+            // A scheme alone, as in embedded:, is no URI; with an empty query it is one.
+            return new URI(uri.endsWith(":") ? uri + "?" : withEscapedBrackets(uri));
+        } catch (URISyntaxException e) {
+            throw new IllegalArgumentException(printable("not a URI (" + e.getReason() + " at index " + e.getIndex()
+                    + "); a backend URI reads like " + EXAMPLE + " or embedded:"));
+        }
+    }
+
+    /** {@link URI} accepts the brackets of an IPv6 address only if that is the only host. */
+    private static String withEscapedBrackets(String uri) {
+        Matcher hosts = SEVERAL_HOSTS.matcher(uri);
+        if (!hosts.lookingAt()) {
+            return uri;
+        }
+        return hosts.group().replace("[", "%5B").replace("]", "%5D") + uri.substring(hosts.end());
+    }
+
+    private static IllegalArgumentException unknown(String scheme, List<BackendProvider> providers) {
+        List<String> known = providers.stream()
+                .flatMap(provider -> provider.schemes().stream())
+                .distinct()
+                .sorted()
+                .toList();
+        return new IllegalArgumentException(
+                printable(
+                        "no backend for the scheme '" + scheme + "' is on the class path; present: "
+                                + (known.isEmpty() ? "none" : String.join(", ", known))
+                                + ". Add io.quorate:quorate-backend-remote for zookeeper://, or io.quorate:quorate-backend-embedded for embedded:"));
+    }
+}

@@ -1,0 +1,199 @@
+package io.quorate.value;
+
+import static io.quorate.internal.Printable.printable;
+
+import io.quorate.BackendUnavailableException;
+import io.quorate.TimeoutExceededException;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.Failures;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hands out the ids of reserved blocks, and reserves the next blocks meanwhile.
+ *
+ * <p>It keeps one block ahead at first. Each time that callers had to wait for a block, it keeps twice as many.
+ */
+final class ReservedIds implements IdGenerator {
+
+    private static final int MOST_AHEAD = 4;
+    private static final long NONE = -1;
+
+    private final RecipeContext context;
+    private final String name;
+    private final String what;
+    private final IdBlocks source;
+    private final ReentrantLock lock = new ReentrantLock();
+
+    // Guarded by the lock.
+    private final Deque<Long> blocks = new ArrayDeque<>();
+    private final Deque<CompletableFuture<Long>> waiting = new ArrayDeque<>();
+    private long next;
+    private long end;
+    private long lastBlock;
+    private int ahead = 1;
+    private int requested;
+
+    ReservedIds(RecipeContext context, String name, IdBlocks source) {
+        this.context = context;
+        this.name = name;
+        this.what = "id generator '" + name + "'";
+        this.source = source;
+    }
+
+    @Override
+    public String name() {
+        return name;
+    }
+
+    @Override
+    public long next() throws InterruptedException {
+        context.ensureNotInEventLoop();
+        context.ensureOpen();
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        long id = take(null);
+        if (id != NONE) {
+            return id;
+        }
+        try {
+            return context.await(context.operationTimeout(), this::request, () -> new TimeoutExceededException("the next id of " + what, context.operationTimeout(), "the backend did not answer"));
+        } catch (TimeoutExceededException e) {
+            throw new BackendUnavailableException(
+                    what + " has no reserved id left, and the backend granted no more within "
+                            + context.operationTimeout() + "; try again later",
+                    e);
+        }
+    }
+
+    @Override
+    public CompletableFuture<Long> nextAsync() {
+        // On a closed client a reservation fails, and says why.
+        CompletableFuture<Long> id = context.isClosed() ? source.reserve() : request();
+        if (id.isDone()) {
+            return id;
+        }
+        CompletableFuture<Long> handedOver = context.onCallbackExecutor(id);
+        handedOver.whenComplete((value, failure) -> id.cancel(false));
+        return handedOver;
+    }
+
+    private CompletableFuture<Long> request() {
+        CompletableFuture<Long> result = new CompletableFuture<>();
+        long id = take(result);
+        if (id != NONE) {
+            result.complete(id);
+        }
+        return result;
+    }
+
+    /** Returns an id, or {@link #NONE} if none is left. In that case, the caller that waits gets one later. */
+    private long take(@Nullable CompletableFuture<Long> waiter) {
+        long id = NONE;
+        int missing = 0;
+        lock.lock();
+        try {
+            boolean isNewBlock = next == end;
+            if (hasNext()) {
+                id = next++;
+            } else if (waiter != null) {
+                // While the backend is down, callers give up, but no reservation comes to an end.
+                for (var eldest = waiting.peek(); eldest != null && eldest.isDone(); eldest = waiting.peek()) {
+                    waiting.remove();
+                }
+                waiting.add(waiter);
+            }
+            if (isNewBlock) {
+                missing = missingBlocks();
+            }
+        } finally {
+            lock.unlock();
+        }
+        reserve(missing);
+        return id;
+    }
+
+    /** Returns whether there is an id. Begins the next block if necessary. */
+    private boolean hasNext() {
+        if (next == end && !blocks.isEmpty()) {
+            next = blocks.remove();
+            end = next + BLOCK_SIZE;
+        }
+        return next < end;
+    }
+
+    /** Returns how many blocks to reserve now, which counts them as requested. */
+    private int missingBlocks() {
+        int wanted = Math.max(ahead, waiting.size() / BLOCK_SIZE + 1);
+        int missing = Math.max(0, wanted - blocks.size() - requested);
+        requested += missing;
+        return missing;
+    }
+
+    private void reserve(int count) {
+        for (int i = 0; i < count; i++) {
+            source.reserve().whenComplete((block, failure) -> {
+                if (failure == null) {
+                    reserved(block);
+                } else {
+                    failed(failure);
+                }
+            });
+        }
+    }
+
+    private void reserved(long block) {
+        List<Runnable> answers = new ArrayList<>();
+        int missing;
+        lock.lock();
+        try {
+            requested--;
+            if (!waiting.isEmpty() && lastBlock > 0) {
+                ahead = Math.min(MOST_AHEAD, 2 * ahead);
+            }
+            // After a change of the session, an earlier block may arrive later. It is not used, so that ids increase.
+            if (block > lastBlock) {
+                lastBlock = block;
+                blocks.add(block);
+            }
+            while (!waiting.isEmpty() && hasNext()) {
+                CompletableFuture<Long> waiter = waiting.remove();
+                if (!waiter.isDone()) {
+                    long id = next++;
+                    answers.add(() -> waiter.complete(id));
+                }
+            }
+            missing = missingBlocks();
+        } finally {
+            lock.unlock();
+        }
+        reserve(missing);
+        answers.forEach(Runnable::run);
+    }
+
+    private void failed(Throwable failure) {
+        List<CompletableFuture<Long>> affected = List.of();
+        lock.lock();
+        try {
+            requested--;
+            if (requested == 0) {
+                affected = List.copyOf(waiting);
+                waiting.clear();
+            }
+        } finally {
+            lock.unlock();
+        }
+        affected.forEach(waiter -> waiter.completeExceptionally(Failures.of(failure)));
+    }
+
+    @Override
+    public String toString() {
+        return printable(what);
+    }
+}

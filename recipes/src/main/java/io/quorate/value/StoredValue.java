@@ -1,0 +1,211 @@
+package io.quorate.value;
+
+import static io.quorate.internal.Printable.printable;
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.Bytes;
+import io.quorate.Commit;
+import io.quorate.CommitFailedException;
+import io.quorate.CommitResult;
+import io.quorate.Entry;
+import io.quorate.Key;
+import io.quorate.Op;
+import io.quorate.TimeoutExceededException;
+import io.quorate.Watcher;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.Failures;
+import io.quorate.recipe.CachingWatcher;
+import io.quorate.spi.Read;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** A value that is one entry of the backend. */
+class StoredValue<T> implements AtomicValue<T> {
+
+    private static final String READ_FIRST = "read it before you repeat the change";
+
+    final RecipeContext context;
+    final Key key;
+    private final String name;
+    private final String what;
+    private final ValueCodec<T> codec;
+    private final T initial;
+
+    /**
+     * Creates it.
+     *
+     * @param kind the kind of value, in words
+     * @param initial the value while there is no entry
+     */
+    StoredValue(RecipeContext context, String kind, String name, Key key, ValueCodec<T> codec, T initial) {
+        this.context = context;
+        this.name = name;
+        this.what = kind + " '" + name + "'";
+        this.key = key;
+        this.codec = requireNonNull(codec, "codec");
+        this.initial = requireNonNull(initial, "initial");
+    }
+
+    /** Returns a commit that replaces a value of a revision, or that creates it if the revision is 0. */
+    static Commit replacing(Key key, long revision, Bytes value) {
+        return revision == 0
+                ? Commit.builder().create(key, value).build()
+                : Commit.builder().op(new Op.Update(key, value, revision)).build();
+    }
+
+    @Override
+    public String name() {
+        return name;
+    }
+
+    @Override
+    public Versioned<T> get() throws InterruptedException {
+        return state(context.await("reading " + what, () -> reading(Read.LATEST)));
+    }
+
+    @Override
+    public CompletableFuture<Versioned<T>> getAsync() {
+        return context.onCallbackExecutor(reading(Read.LATEST).thenApply(this::state));
+    }
+
+    private CompletableFuture<Optional<Entry>> reading(Read mode) {
+        return context.call(session -> session.get(key, mode));
+    }
+
+    /** Returns the state that an entry has. */
+    final Versioned<T> state(Optional<Entry> entry) {
+        return new State(entry.orElse(null));
+    }
+
+    @Override
+    public boolean compareAndSet(Versioned<T> expected, T value) throws InterruptedException {
+        return replace(expected, value, context.operationTimeout());
+    }
+
+    private boolean replace(Versioned<T> expected, T value, Duration limit) throws InterruptedException {
+        context.ensureNotInEventLoop();
+        Commit commit = change(expected, value);
+        try {
+            context.awaitChange("setting " + what, READ_FIRST, limit, () -> committing(commit));
+            return true;
+        } catch (CommitFailedException e) {
+            if (Failures.isOutdated(e)) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    private Commit change(Versioned<T> expected, T value) {
+        requireNonNull(value, "the new value must not be null");
+        return replacing(key, expected.revision(), requireNonNull(codec.encode(value), "the codec returned null"));
+    }
+
+    private CompletableFuture<CommitResult> committing(Commit commit) {
+        return context.call(session -> session.commit(commit));
+    }
+
+    @Override
+    public CompletableFuture<Boolean> compareAndSetAsync(Versioned<T> expected, T value) {
+        return context.onCallbackExecutor(replacing(expected, value));
+    }
+
+    private CompletableFuture<Boolean> replacing(Versioned<T> expected, T value) {
+        return committing(change(expected, value))
+                .thenApply(done -> true)
+                .exceptionallyCompose(Failures.ifOutdated(() -> CompletableFuture.completedFuture(false)));
+    }
+
+    @Override
+    public T updateAndGet(UnaryOperator<T> update) throws InterruptedException {
+        requireNonNull(update, "update");
+        context.ensureNotInEventLoop();
+        long begun = context.ticker().nanos();
+        while (true) {
+            Versioned<T> before = state(context.await(left(begun), () -> reading(Read.SYNCED), () -> new TimeoutExceededException("updating " + what, left(begun), "the backend did not answer, or other clients were faster each time")));
+            T after = update.apply(before.value());
+            Duration left = left(begun);
+            if (left.isNegative()) {
+                throw new TimeoutExceededException(
+                        "updating " + what, context.operationTimeout(), "the function took too long");
+            }
+            if (replace(before, after, left)) {
+                return after;
+            }
+        }
+    }
+
+    private Duration left(long begun) {
+        return context.operationTimeout().minusNanos(context.ticker().nanos() - begun);
+    }
+
+    @Override
+    public CompletableFuture<T> updateAndGetAsync(UnaryOperator<T> update) {
+        requireNonNull(update, "update");
+        return context.onCallbackExecutor(updating(update));
+    }
+
+    private CompletableFuture<T> updating(UnaryOperator<T> update) {
+        return reading(Read.SYNCED)
+                .thenComposeAsync(
+                        entry -> {
+                            Versioned<T> before = state(entry);
+                            T after = update.apply(before.value());
+                            return replacing(before, after)
+                                    .thenCompose(
+                                            done -> done ? CompletableFuture.completedFuture(after) : updating(update));
+                        },
+                        context.callbackExecutor());
+    }
+
+    @Override
+    public Watcher<Versioned<T>> watch() {
+        context.ensureOpen();
+        return context.watch("value", name, key, new ValueProjection<>(key, this::state));
+    }
+
+    @Override
+    public String toString() {
+        return printable(what);
+    }
+
+    /** A state that is decoded when it is used, by the thread that uses it. */
+    private final class State implements Versioned<T> {
+
+        private final @Nullable Entry entry;
+
+        State(@Nullable Entry entry) {
+            this.entry = entry;
+        }
+
+        @Override
+        public T value() {
+            Bytes value = entry == null ? null : entry.value();
+            if (value == null) {
+                return initial;
+            }
+            try {
+                return requireNonNull(codec.decode(value), "the codec returned null");
+            } catch (Exception e) {
+                throw new IllegalStateException(
+                        printable("what is stored at " + key + " cannot be decoded as " + what + ": " + e.getMessage()
+                                + "; if another release wrote it, use a codec that reads both forms;"
+                                + " otherwise replace it by compareAndSet, or delete it"),
+                        e);
+            }
+        }
+
+        @Override
+        public long revision() {
+            return entry == null ? 0 : entry.modRevision();
+        }
+
+        @Override
+        public String toString() {
+            return printable(what + " at revision " + revision());
+        }
+    }
+}

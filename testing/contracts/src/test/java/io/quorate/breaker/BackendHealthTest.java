@@ -1,0 +1,122 @@
+package io.quorate.breaker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.BackendUnavailableException;
+import io.quorate.CommitFailedException;
+import io.quorate.Key;
+import io.quorate.OutcomeUnknownException;
+import io.quorate.SessionClosedException;
+import io.quorate.breaker.BackendHealth.Sign;
+import io.quorate.spi.BackendView;
+import io.quorate.spi.BackendView.Role;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Test;
+
+final class BackendHealthTest {
+
+    private static final GuardedBackendOptions DEFAULTS =
+            GuardedBackendOptions.builder().build();
+
+    @Test
+    void majorityOfTheMembersIsEnoughByDefault() {
+        BackendView view = view(true, member(Role.LEADER), member(Role.OBSERVER), member(Role.UNREACHABLE));
+
+        assertThat(BackendHealth.complaint(view, DEFAULTS)).isEmpty();
+        assertThat(BackendHealth.complaint(
+                        view,
+                        DEFAULTS.toBuilder()
+                                .minimumServingMembers(3)
+                                .maximumConnections(1)
+                                .describeInterval(Duration.ofSeconds(1))
+                                .build()))
+                .contains("2 of 3 members serve, 3 are needed");
+    }
+
+    @Test
+    void memberWithoutALeaderDoesNotServe() {
+        assertThat(BackendHealth.complaint(
+                        view(true, member(Role.LEADER), member(Role.LOOKING), member(Role.LOOKING)), DEFAULTS))
+                .contains("1 of 3 members serve, 2 are needed");
+    }
+
+    @Test
+    void memberIsNotJudgedByItsAverageLatency() {
+        BackendView.Member slow =
+                member(Role.STANDALONE, DEFAULTS.slowThreshold().multipliedBy(10), 1);
+
+        assertThat(BackendHealth.complaint(view(true, slow), DEFAULTS)).isEmpty();
+    }
+
+    @Test
+    void memberWithTooManyConnectionsDoesNotServe() {
+        GuardedBackendOptions config = DEFAULTS.toBuilder()
+                .minimumServingMembers(0)
+                .maximumConnections(100)
+                .describeInterval(Duration.ofSeconds(1))
+                .build();
+
+        assertThat(BackendHealth.complaint(view(true, member(Role.STANDALONE, Duration.ZERO, 101)), config))
+                .isPresent();
+        assertThat(BackendHealth.complaint(view(true, member(Role.STANDALONE, Duration.ZERO, 100)), config))
+                .isEmpty();
+    }
+
+    @Test
+    void backendThatReportsItselfUnavailableIsUnhealthy() {
+        assertThat(BackendHealth.complaint(view(false, member(Role.LEADER)), DEFAULTS))
+                .contains("the backend describes itself as unavailable");
+    }
+
+    @Test
+    void failuresAndSlowOperationsAddUpToTheRatio() {
+        assertThat(BackendHealth.complaint(new CircuitBreaker.CallCounts(20, 5, 4), DEFAULTS))
+                .isEmpty();
+        assertThat(BackendHealth.complaint(new CircuitBreaker.CallCounts(20, 5, 5), DEFAULTS))
+                .contains("of 20 operations 5 failed and 5 were slow");
+        assertThat(BackendHealth.complaint(new CircuitBreaker.CallCounts(19, 19, 0), DEFAULTS))
+                .isEmpty();
+    }
+
+    @Test
+    void failureDecidesHowAnOperationCounts() {
+        assertThat(BackendHealth.sign(null)).isEqualTo(Sign.ANSWERED);
+        assertThat(BackendHealth.sign(CommitFailedException.keyExists(0, Key.of("/a"))))
+                .isEqualTo(Sign.ANSWERED);
+        assertThat(BackendHealth.sign(new BackendUnavailableException("gone", null)))
+                .isEqualTo(Sign.FAILED);
+        assertThat(BackendHealth.sign(new CompletionException(new OutcomeUnknownException("lost", null))))
+                .isEqualTo(Sign.FAILED);
+        assertThat(BackendHealth.sign(new IllegalStateException("broken"))).isEqualTo(Sign.FAILED);
+        assertThat(BackendHealth.sign(new SessionClosedException("closed"))).isEqualTo(Sign.NOTHING);
+        assertThat(BackendHealth.sign(new CancellationException())).isEqualTo(Sign.NOTHING);
+        assertThat(BackendHealth.sign(new TimeoutException())).isEqualTo(Sign.NOTHING);
+    }
+
+    private static BackendView view(boolean available, BackendView.Member... members) {
+        return new BackendView("test", available, List.of(members));
+    }
+
+    private static BackendView.Member member(Role role) {
+        return BackendView.Member.of("member", role);
+    }
+
+    private static BackendView.Member member(Role role, Duration latency, int connections) {
+        return new BackendView.Member(
+                "member",
+                role,
+                OptionalLong.empty(),
+                Optional.of(latency),
+                OptionalInt.of(connections),
+                OptionalInt.empty(),
+                OptionalLong.empty(),
+                Optional.empty());
+    }
+}

@@ -1,0 +1,80 @@
+package io.quorate.breaker;
+import io.quorate.recipe.Projection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.Bytes;
+import io.quorate.Entry;
+import io.quorate.Key;
+import io.quorate.SessionId;
+import io.quorate.breaker.BreakerSnapshot.Window;
+import io.quorate.breaker.CircuitBreaker.CallCounts;
+import io.quorate.breaker.CircuitBreaker.ManualOverride;
+import io.quorate.breaker.CircuitBreaker.State;
+import io.quorate.spi.WatchBatch;
+import io.quorate.spi.WatchBatch.Change;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Shows operators what the entries of circuit breakers say. */
+final class BreakerProjectionTest {
+
+    private static final String STATE = "/breakers/shop~/payments/state";
+    private static final PublishedWindow ANA = new PublishedWindow(4, new CallCounts(9, 5, 1), "ana\n");
+    private static final PublishedWindow BEN = new PublishedWindow(3, new CallCounts(2, 0, 0), "ben");
+
+    private final Projection<SortedMap<String, BreakerSnapshot>> projection =
+            Projection.byName(Breakers.ROOT, BreakerProjection::new);
+    private long revision;
+
+    @Test
+    void windowsOfAllInstancesAreShown() {
+        SortedMap<String, BreakerSnapshot> seen = apply(
+                true,
+                put("/breakers/shop~", null),
+                put("/breakers/shop~/payments", null),
+                put("/breakers/shop~/payments/windows/0x2", BEN.encode()),
+                put("/breakers/shop~/payments/windows/0x1", ANA.encode()),
+                put("/breakers/mail/windows/0x1", ANA.encode()));
+
+        assertThat(seen).containsOnlyKeys("shop/payments", "mail");
+        assertThat(seen.get("shop/payments"))
+                .isEqualTo(new BreakerSnapshot(
+                        State.CLOSED,
+                        0,
+                        Optional.empty(),
+                        List.of(
+                                new Window("ana\\u000a", 4, new CallCounts(9, 5, 1)),
+                                new Window("ben", 3, new CallCounts(2, 0, 0)))));
+
+        assertThat(apply(false, new Change.Removed(Key.of("/breakers/mail/windows/0x1"))))
+                .containsOnlyKeys("shop/payments");
+        assertThat(apply(true)).isEmpty();
+    }
+
+    @Test
+    void sharedStateIsShownUnlessItIsOfAnotherVersion() {
+        ManualOverride override = ManualOverride.forcedOpen("maintenance", Duration.ofMinutes(1));
+        Agreement open = new Agreement(new Phase.Open(7, 1), 1, override);
+
+        assertThat(apply(true, put(STATE, open.encode())))
+                .containsEntry("shop/payments", new BreakerSnapshot(State.OPEN, 7, Optional.of(override), List.of()));
+
+        assertThat(apply(false, put(STATE, Bytes.utf8("quorate breaker 2")))).isEmpty();
+        assertThat(apply(false, put("/breakers/shop~/payments/windows/0x1", ANA.encode())))
+                .isEmpty();
+    }
+
+    private SortedMap<String, BreakerSnapshot> apply(boolean initial, Change... changes) {
+        return projection.apply(new WatchBatch(++revision, initial, false, List.of(changes)));
+    }
+
+    private Change put(String key, @Nullable Bytes value) {
+        return new Change.Put(new Entry(Key.of(key), value, 1, revision + 1, new SessionId(1), Instant.EPOCH));
+    }
+}

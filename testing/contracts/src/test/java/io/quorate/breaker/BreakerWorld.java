@@ -1,0 +1,314 @@
+package io.quorate.breaker;
+import io.quorate.client.TestContext;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.Entry;
+import io.quorate.Key;
+import io.quorate.spi.Session;
+import io.quorate.spi.Watch;
+import io.quorate.spi.WatchBatch;
+import io.quorate.spi.testing.ModelFixture;
+import io.quorate.spi.testing.ServiceState;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Many instances of a breaker in one world, and an observer with its own session that checks each commit.
+ *
+ * <p>It always checks that each state follows from the one before it, and that nothing changes under an override. A permit must be owned, and
+ * belong to the state and to one of the slots. No two instances may disagree about the state at one revision (N11). The running probes
+ * and the recorded successes of a round never exceed the permitted number.
+ */
+final class BreakerWorld implements AutoCloseable {
+
+    static final String NAME = "payments";
+
+    private static final Key ROOT = Key.of("/breakers/payments");
+
+    final ModelFixture fixture;
+    final Session observer;
+    final List<Agreement> history = new ArrayList<>();
+    private final CircuitBreakerOptions config;
+    private final List<Instance> instances = new ArrayList<>();
+    private final List<String> violations = new ArrayList<>();
+    private final Map<Long, String> stateAtRevision = new HashMap<>();
+    private final Map<Key, Entry> permits = new HashMap<>();
+
+    /** The probes that are under way. */
+    private final List<Call> probes = new ArrayList<>();
+
+    BreakerWorld(long seed, CircuitBreakerOptions config) {
+        this.fixture = new ModelFixture(seed, Duration.ofMillis(seed % 4 * 3));
+        this.config = config;
+        this.observer = fixture.await(fixture.newBackend().open(fixture.options("observer")));
+        history.add(Agreement.INITIAL);
+        observer.watch(ROOT, Watch.Scope.SUBTREE, this::check);
+    }
+
+    Instance join(String name) {
+        return join(name, config);
+    }
+
+    Instance join(String name, CircuitBreakerOptions ofItsOwn) {
+        Instance instance = new Instance(name, fixture, ofItsOwn);
+        instances.add(instance);
+        eventually(
+                () -> instance.view().authority() != CircuitBreaker.Authority.DETACHED,
+                name + " sees the shared state");
+        return instance;
+    }
+
+    List<Instance> join(int count) {
+        List<Instance> joined = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            joined.add(join("i" + i));
+        }
+        return joined;
+    }
+
+    // ---------------------------------------------------------------- time
+
+    void advance(Duration duration) {
+        every(Duration.ofMillis(10), duration, () -> {});
+    }
+
+    /** Lets time pass, and runs the action at intervals. */
+    void every(Duration interval, Duration total, Runnable action) {
+        for (long passed = 0; passed < total.toNanos(); passed += interval.toNanos()) {
+            action.run();
+            fixture.time().advance(interval);
+            look();
+        }
+    }
+
+    void eventually(BooleanSupplier condition, String what) {
+        fixture.eventually(
+                () -> {
+                    look();
+                    return condition.getAsBoolean();
+                },
+                what);
+    }
+
+    /** Runs until a condition holds, with an action at intervals; fails if it does not hold within the limit. */
+    void until(BooleanSupplier condition, String what, Duration limit, Runnable action) {
+        Duration interval = Duration.ofMillis(10);
+        for (long passed = 0; !condition.getAsBoolean(); passed += interval.toNanos()) {
+            if (passed > limit.toNanos()) {
+                throw new AssertionError("not within " + limit + ": " + what + "; the instances are "
+                        + instances.stream().map(Instance::view).toList() + ", the state was " + history
+                        + ". The trace ends with\n"
+                        + String.join("\n", lastOf(fixture.time().trace())));
+            }
+            every(interval, interval, action);
+        }
+    }
+
+    private static List<String> lastOf(List<String> trace) {
+        return trace.subList(Math.max(0, trace.size() - 40), trace.size());
+    }
+
+    // ---------------------------------------------------------------- probes
+
+    /** Makes a call that takes a while, if it is let in, and counts it if it is a probe of the cluster. */
+    void slowCall(Instance instance, Duration time, BooleanSupplier succeeds) {
+        begin(instance).ifPresent(call -> fixture.time().after(time, () -> call.end(succeeds.getAsBoolean())));
+    }
+
+    /** Begins a call, if it is let in. */
+    Optional<Call> begin(Instance instance) {
+        CircuitBreaker.View before = instance.view();
+        return instance.breaker.tryAcquirePermission().map(permission -> {
+            boolean isProbe = before.state() == CircuitBreaker.State.HALF_OPEN
+                    && before.authority() == CircuitBreaker.Authority.CLUSTER
+                    && instance.view().state() == CircuitBreaker.State.HALF_OPEN;
+            Call call = new Call(instance, permission, isProbe ? before.epoch() : -1);
+            if (isProbe) {
+                probeBegins(call);
+            }
+            return call;
+        });
+    }
+
+    /** A call that is under way. */
+    final class Call {
+        private final Instance instance;
+        private final CircuitBreaker.Permission permission;
+        private final Optional<Session> session;
+        final long epoch;
+
+        Call(Instance instance, CircuitBreaker.Permission permission, long epoch) {
+            this.instance = instance;
+            this.permission = permission;
+            this.session = instance.session();
+            this.epoch = epoch;
+        }
+
+        boolean isProbe() {
+            return epoch >= 0;
+        }
+
+        /** Returns whether the permit of this probe may exist: it ends with its session, and another instance may then get one. */
+        private boolean isPermitted() {
+            return session.filter(owner -> !owner.state().isTerminal()).isPresent();
+        }
+
+        void end(boolean succeeds) {
+            forget();
+            instance.end(permission, succeeds);
+        }
+
+        /** Stops counting this probe, because it has ended or its instance is dead. */
+        void forget() {
+            probes.remove(this);
+        }
+    }
+
+    private void probeBegins(Call probe) {
+        probes.add(probe);
+        // A success counts once the state says so. Until then its permit exists, or the success is lost.
+        long count = probes.stream()
+                        .filter(other -> other.epoch == probe.epoch && other.isPermitted())
+                        .count()
+                + passed(probe.epoch);
+        if (count > config.permittedProbes()) {
+            violations.add(count + " probes in epoch " + probe.epoch);
+        }
+    }
+
+    private long passed(long epoch) {
+        return history.get(history.size() - 1).phase() instanceof Phase.HalfOpen half && half.epoch() == epoch
+                ? IntStream.range(0, config.permittedProbes())
+                        .filter(half::hasPassed)
+                        .count()
+                : 0;
+    }
+
+    // ---------------------------------------------------------------- invariants
+
+    private void check(WatchBatch batch) {
+        List<Runnable> later = new ArrayList<>();
+        for (WatchBatch.Change change : batch.changes()) {
+            if (change instanceof WatchBatch.Change.Put put) {
+                Entry entry = put.entry();
+                if (entry.key().equals(ROOT.child("state"))) {
+                    checkState(Agreement.decode(entry.value()));
+                } else if (entry.key().isChildOf(ROOT.child("permits"))) {
+                    later.add(() -> checkPermit(entry));
+                }
+            } else if (change.key().equals(ROOT.child("state"))) {
+                history.add(Agreement.INITIAL);
+            } else {
+                permits.remove(change.key());
+            }
+        }
+        later.forEach(Runnable::run);
+    }
+
+    private void checkState(Agreement next) {
+        Agreement last = history.get(history.size() - 1);
+        history.add(next);
+        if (next.equals(last)) {
+            violations.add("a commit changed nothing: " + next);
+        }
+        if (!next.phase().equals(last.phase()) && last.override() != null && next.override() != null) {
+            violations.add("the state changed under an override: " + last + " to " + next);
+        }
+        if (!next.phase().equals(last.phase()) && !follows(last.phase(), next.phase())) {
+            violations.add("the state does not follow from the one before: " + last + " to " + next);
+        }
+    }
+
+    private boolean follows(Phase last, Phase next) {
+        List<Phase.Trigger> triggers =
+                new ArrayList<>(List.of(new Phase.ThresholdCrossed(), new Phase.WaitOver(), new Phase.ProbeFailed()));
+        for (int slot = 0; slot < config.permittedProbes(); slot++) {
+            if (!(last instanceof Phase.HalfOpen half && half.hasPassed(slot))) {
+                triggers.add(new Phase.ProbePassed(slot));
+            }
+        }
+        return triggers.stream()
+                .anyMatch(trigger ->
+                        Phase.next(last, trigger, config.permittedProbes()).equals(next));
+    }
+
+    private void checkPermit(Entry permit) {
+        permits.put(permit.key(), permit);
+        Phase phase = history.get(history.size() - 1).phase();
+        String[] name = permit.key().name().split("-", 2);
+        if (!permit.isSessionOwned()) {
+            violations.add("a permit would outlive its owner: " + permit.key());
+        }
+        if (!(phase instanceof Phase.HalfOpen) || phase.epoch() != Long.parseLong(name[0])) {
+            violations.add("a permit of another time: " + permit.key() + " in " + phase);
+        }
+        if (Integer.parseInt(name[1]) >= config.permittedProbes()) {
+            violations.add("a permit too many: " + permit.key());
+        }
+    }
+
+    private void look() {
+        for (Instance instance : instances) {
+            CircuitBreaker.View view = instance.view();
+            if (view.authority() == CircuitBreaker.Authority.CLUSTER) {
+                String seen = view.state() + " " + view.epoch() + " " + view.override();
+                @Nullable String other = stateAtRevision.putIfAbsent(view.revision(), seen);
+                if (other != null && !other.equals(seen)) {
+                    violations.add("at revision " + view.revision() + " " + instance.name + " sees " + seen
+                            + ", another sees " + other);
+                }
+            }
+        }
+        holds();
+    }
+
+    void holds() {
+        assertThat(violations).as("violations").isEmpty();
+        assertThat(fixture.time().uncaught()).as("exceptions of event loop tasks").isEmpty();
+    }
+
+    int permits() {
+        return permits.size();
+    }
+
+    /** Returns the most commits that an instance issued within any second. */
+    static int mostCommitsInASecond(Instance instance) {
+        int most = 0;
+        for (int i = 0; i < instance.commits.size(); i++) {
+            long end = instance.commits.get(i) + Duration.ofSeconds(1).toNanos();
+            int count = 0;
+            for (int j = i; j < instance.commits.size() && instance.commits.get(j) < end; j++) {
+                count++;
+            }
+            most = Math.max(most, count);
+        }
+        return most;
+    }
+
+    /** Closes all instances, and checks that nothing is left. */
+    @Override
+    public void close() {
+        advance(Duration.ofMillis(100));
+        instances.forEach(instance -> fixture.await(TestContext.close(instance.context)));
+        fixture.await(observer.closeAsync());
+        fixture.eventually(() -> fixture.audit().equals(ServiceState.NOTHING), "the service keeps nothing");
+        holds();
+        fixture.close();
+    }
+
+    /** Runs a scenario to its end, or to the first violation. */
+    static void run(long seed, CircuitBreakerOptions config, Consumer<BreakerWorld> scenario) {
+        BreakerWorld world = new BreakerWorld(seed, config);
+        scenario.accept(world);
+        world.close();
+    }
+}

@@ -1,0 +1,162 @@
+package io.quorate.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.BackendUnavailableException;
+import io.quorate.SessionClosedException;
+import io.quorate.spi.Backend;
+import io.quorate.spi.BackendView;
+import io.quorate.spi.Capabilities;
+import io.quorate.spi.Session;
+import io.quorate.spi.SessionOptions;
+import io.quorate.spi.SessionState;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Tests that callers get the session in the order in which they asked for it, and never one that has ended. */
+final class SessionSourceTest {
+
+    private final SlowBackend backend = new SlowBackend();
+    private final SessionSource sessions =
+            new SessionSource(backend, SessionOptions.builder("a").build(), Events.NONE, null);
+    private final List<String> told = new ArrayList<>();
+
+    @Test
+    void callersReceiveTheSessionInTheOrderOfTheirCalls() {
+        for (int i = 1; i <= 4; i++) {
+            ask(String.valueOf(i));
+        }
+        assertThat(backend.opened).hasSize(1);
+
+        backend.opened.get(0).complete(new ScriptedSession());
+
+        assertThat(told).containsExactly("1", "2", "3", "4");
+    }
+
+    @Test
+    void callersGetTheSessionInTheOrderInWhichTheyAsked() {
+        sessions.current().whenComplete((live, failure) -> {
+            told.add("1");
+            ask("3");
+        });
+        ask("2");
+
+        backend.opened.get(0).complete(new ScriptedSession());
+
+        assertThat(told).containsExactly("1", "2", "3");
+        ask("4");
+        assertThat(told).endsWith("4");
+    }
+
+    @Test
+    void sessionIsOpenWhenItsCallersReceiveIt() {
+        ScriptedSession session = new ScriptedSession();
+        sessions.current().whenComplete((live, failure) -> told.add("open: " + (sessions.openSession() == session)));
+
+        backend.opened.get(0).complete(session);
+
+        assertThat(told).containsExactly("open: true");
+    }
+
+    @Test
+    void failureReachesCallersInOrderAndTheNextCallTriesAgain() {
+        sessions.current().whenComplete((live, failure) -> told.add("first " + (failure != null)));
+        sessions.current().whenComplete((live, failure) -> told.add("second " + (failure != null)));
+
+        backend.opened.get(0).completeExceptionally(new BackendUnavailableException("down", null));
+        assertThat(told).containsExactly("first true", "second true");
+
+        ask("again");
+        backend.opened.get(1).complete(new ScriptedSession());
+        assertThat(told).endsWith("again");
+    }
+
+    @Test
+    void sessionThatHasEndedIsFollowedByAnother() {
+        ScriptedSession first = new ScriptedSession();
+        ask("1");
+        backend.opened.get(0).complete(first);
+        first.becomes(SessionState.EXPIRED);
+
+        ask("2");
+
+        assertThat(sessions.openSession()).isNull();
+        assertThat(backend.opened).hasSize(2);
+        assertThat(told).containsExactly("1");
+    }
+
+    @Test
+    void futureOfOneCallerIsNotThatOfAnother() {
+        CompletableFuture<Session> givesUp = sessions.current();
+        ask("patient");
+        givesUp.cancel(false);
+
+        backend.opened.get(0).complete(new ScriptedSession());
+
+        assertThat(told).containsExactly("patient");
+        sessions.current().cancel(false);
+        ask("again");
+        assertThat(told).endsWith("again");
+    }
+
+    @Test
+    void allWaitsAreMeasuredByOneTicker() {
+        // The readings of two tickers cannot be compared.
+        assertThat(sessions.ticker()).isSameAs(sessions.ticker());
+    }
+
+    @Test
+    void closedBackendFailsUnlikeAClosedClient() {
+        backend.close();
+
+        assertThat(sessions.current())
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .havingCause()
+                .isInstanceOf(SessionClosedException.class)
+                .withMessageContaining("this backend is closed");
+    }
+
+    private void ask(String who) {
+        sessions.current().whenComplete((live, failure) -> {
+            if (live != null) {
+                told.add(who);
+            }
+        });
+    }
+
+    /** A backend whose sessions open when a test says so. */
+    private static final class SlowBackend implements Backend {
+
+        private final List<CompletableFuture<Session>> opened = new ArrayList<>();
+        private boolean closed;
+
+        @Override
+        public CompletableFuture<Session> open(SessionOptions options) {
+            if (closed) {
+                throw new IllegalStateException("this backend is closed");
+            }
+            CompletableFuture<Session> session = new CompletableFuture<>();
+            opened.add(session);
+            return session;
+        }
+
+        @Override
+        public Capabilities capabilities() {
+            throw new UnsupportedOperationException("not asked for");
+        }
+
+        @Override
+        public CompletableFuture<BackendView> describe() {
+            throw new UnsupportedOperationException("not asked for");
+        }
+
+        @Override
+        public void close() {
+            closed = true;
+        }
+    }
+}

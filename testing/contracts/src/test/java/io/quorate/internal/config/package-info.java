@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.internal.config;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.internal.discovery;
-
-import org.jspecify.annotations.NullMarked;

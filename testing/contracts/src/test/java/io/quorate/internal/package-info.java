@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.internal;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,114 @@
+package io.quorate.lease;
+import io.quorate.client.ScriptedSession;
+import io.quorate.client.TestContext;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.Bytes;
+import io.quorate.Key;
+import io.quorate.lease.Lease.SuspensionPolicy;
+import io.quorate.spi.Backend;
+import io.quorate.spi.BackendView;
+import io.quorate.spi.Capabilities;
+import io.quorate.spi.Session;
+import io.quorate.spi.SessionOptions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.junit.jupiter.api.Test;
+
+/** Tests that an attempt leaves nothing behind when its user gives up in the middle of a step. */
+final class AcquisitionTest {
+
+    private static final Key QUEUE = Key.of("/locks/orders");
+
+    private final ScriptedSession session = new ScriptedSession();
+
+    @Test
+    void attemptThatIsCancelledWhileItQueuesUpTakesItsTicketBack() {
+        List<CompletableFuture<?>> result = new ArrayList<>();
+        Acquisition<String> acquisition = acquisition(false, Runnable::run);
+        // The user's thread cancels while the event loop is between asking for the ticket and remembering that it did.
+        session.onEnqueue = () -> result.get(0).cancel(false);
+        session.atOnce = false;
+
+        result.add(acquisition.begin());
+        session.runTasks();
+
+        assertThat(session.enqueued)
+                .singleElement()
+                .satisfies(ticket -> assertThat(ticket).isCancelled());
+    }
+
+    /** The turn comes after the attempt has decided to give up, and before the caller knows. */
+    @Test
+    void grantIsGivenBackIfTheTryWasInVain() {
+        List<Runnable> callbacks = new ArrayList<>();
+        CompletableFuture<String> result = acquisition(true, callbacks::add).begin();
+        session.listed(0, QUEUE);
+        session.ticket(0, QUEUE, 2, 1);
+        session.seen(QUEUE, 2, true);
+        session.gone(QUEUE, 1);
+        assertThat(callbacks).as("the end of the attempt, and a grant").hasSize(2);
+
+        callbacks.forEach(Runnable::run);
+
+        assertThat(result).isCompletedWithValue("nothing");
+        assertThat(session.dequeued)
+                .containsExactly(ScriptedSession.place(QUEUE, 2).key());
+    }
+
+    /** The executor is busy with something else, perhaps for ever. */
+    @Test
+    void grantThatWaitsForTheExecutorIsGivenBackWhenItsCallerGivesUp() {
+        CompletableFuture<String> result = acquisition(false, neverRun -> {}).begin();
+        session.ticket(0, QUEUE, 1);
+        assertThat(session.dequeued).isEmpty();
+
+        result.cancel(false);
+
+        assertThat(session.dequeued)
+                .containsExactly(ScriptedSession.place(QUEUE, 1).key());
+    }
+
+    private Acquisition<String> acquisition(boolean onlyAtOnce, Executor callbacks) {
+        return new Acquisition<>(
+                TestContext.on(new OneSession(), SessionOptions.builder("a").build()),
+                new Claim(
+                        "orders",
+                        "a lock",
+                        List.of(QUEUE),
+                        "x",
+                        Bytes.EMPTY,
+                        GrantRule.FIRST_ONLY,
+                        null,
+                        SuspensionPolicy.FAIL_FAST),
+                onlyAtOnce,
+                Runnable::run,
+                callbacks,
+                Acquisition.Observer.NONE,
+                ownerships -> ownerships.isPresent() ? "granted" : "nothing");
+    }
+
+    private final class OneSession implements Backend {
+
+        @Override
+        public CompletableFuture<Session> open(SessionOptions options) {
+            return CompletableFuture.completedFuture(session);
+        }
+
+        @Override
+        public Capabilities capabilities() {
+            return session.capabilities();
+        }
+
+        @Override
+        public CompletableFuture<BackendView> describe() {
+            throw new UnsupportedOperationException("not in the script");
+        }
+
+        @Override
+        public void close() {}
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.recipe;
+
+import org.jspecify.annotations.NullMarked;
