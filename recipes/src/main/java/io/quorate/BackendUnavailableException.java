@@ -4,7 +4,9 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The backend could not be reached, or refused to serve. The operation did not happen, and a later retry may succeed. */
+/**
+ * The backend could not be reached, or refused to serve. The operation did not happen, and a later retry may succeed.
+ */
 public final class BackendUnavailableException extends QuorateException {
 
     private static final long serialVersionUID = 1L;

@@ -9,10 +9,11 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The names of all locks and other recipes, as {@link Quorate#catalog()} found them. The names of one kind may be from a slightly later moment than
- * those of another.
+ * The names of all locks and other recipes, as {@link Quorate#catalog()} found them. The names of one kind may be from
+ * a slightly later moment than those of another.
  *
- * <p>Locks and other recipes without lasting data are listed while a client uses them. Their names may remain for some minutes after that, depending on the backend.
+ * <p>Locks and other recipes without lasting data are listed while a client uses them. Their names may remain for some
+ * minutes after that, depending on the backend.
  *
  * @param names the names of each kind; every kind has an entry
  * @param isComplete false if there are more than 10,000 names of a kind, of which some are missing

@@ -1,13 +1,13 @@
 package io.quorate;
 
 import io.quorate.Catalog.Kind;
-import io.quorate.recipe.RecipeKeys;
 import io.quorate.breaker.Breakers;
 import io.quorate.config.ConfigKeys;
-import io.quorate.value.SharedValues;
+import io.quorate.recipe.RecipeKeys;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
+import io.quorate.value.SharedValues;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -21,8 +21,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Collects the names of all recipes.
  *
- * <p>Lists keys level by level, down to the names. It reads no values and no tickets, which may be far more than the names. Some requests are in
- * flight at the same time; their results are processed together, by one thread at a time.
+ * <p>Lists keys level by level, down to the names. It reads no values and no tickets, which may be far more than the
+ * names. Some requests are in flight at the same time; their results are processed together, by one thread at a time.
  */
 final class CatalogScan {
 

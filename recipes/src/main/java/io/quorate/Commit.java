@@ -1,8 +1,8 @@
 package io.quorate;
-import io.quorate.internal.TicketSyntax;
 
 import static io.quorate.internal.Printable.printable;
 
+import io.quorate.internal.TicketSyntax;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -3,8 +3,8 @@ package io.quorate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A commit did not happen, because the state of a key did not allow it. The {@link #reason()} says what was in the way, and
- * {@link #index()} names the guard or operation.
+ * A commit did not happen, because the state of a key did not allow it. The {@link #reason()} says what was in the way,
+ * and {@link #index()} names the guard or operation.
  */
 public final class CommitFailedException extends QuorateException {
 
@@ -25,8 +25,8 @@ public final class CommitFailedException extends QuorateException {
         /** An entry to create lies below one that a session owns, which cannot have children. */
         PARENT_IS_OWNED,
         /**
-         * A queue holds an entry that this release does not understand. It may be the ticket of a newer release or of another program, and its owner
-         * may have its turn.
+         * A queue holds an entry that this release does not understand. It may be the ticket of a newer release or of
+         * another program, and its owner may have its turn.
          */
         FOREIGN_ENTRY;
 
@@ -124,8 +124,8 @@ public final class CommitFailedException extends QuorateException {
     }
 
     /**
-     * Returns the position of the guard or operation that was in the way, counted from 0: in {@link Commit#guards()} for
-     * {@link Reason#GUARD_FAILED}, otherwise in {@link Commit#ops()}.
+     * Returns the position of the guard or operation that was in the way, counted from 0: in {@link Commit#guards()}
+     * for {@link Reason#GUARD_FAILED}, otherwise in {@link Commit#ops()}.
      */
     public int index() {
         return index;

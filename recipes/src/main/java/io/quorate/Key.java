@@ -12,7 +12,7 @@ import java.util.Optional;
  *
  * <ul>
  *   <li>no segment is empty, {@code .} or {@code ..}, and none is longer than {@value #MAX_SEGMENT_BYTES} bytes in
- *     UTF-8;
+ *       UTF-8;
  *   <li>no character is U+0000–U+001F, U+007F–U+009F, U+D800–U+F8FF or U+FFF0–U+FFFF;
  *   <li>at most {@value #MAX_DEPTH} segments and {@value #MAX_BYTES} bytes in UTF-8 all in all;
  *   <li>the first segment is neither {@code zookeeper} nor {@code quorate}, which are reserved for the backends.

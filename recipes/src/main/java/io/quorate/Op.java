@@ -21,8 +21,8 @@ public sealed interface Op {
     Key key();
 
     /**
-     * Creates an entry; fails with {@link CommitFailedException.Reason#KEY_EXISTS} if the key exists. Missing parents are created with it,
-     * as persistent entries without a value.
+     * Creates an entry; fails with {@link CommitFailedException.Reason#KEY_EXISTS} if the key exists. Missing parents
+     * are created with it, as persistent entries without a value.
      *
      * @param key the key
      * @param value the value, or {@code null} for none
@@ -36,7 +36,8 @@ public sealed interface Op {
     }
 
     /**
-     * Replaces the value of an entry; fails with {@link CommitFailedException.Reason#NO_SUCH_KEY} if the key does not exist.
+     * Replaces the value of an entry; fails with {@link CommitFailedException.Reason#NO_SUCH_KEY} if the key does not
+     * exist.
      *
      * @param key the key
      * @param value the new value, or {@code null} for none
@@ -51,8 +52,8 @@ public sealed interface Op {
     }
 
     /**
-     * Deletes an entry; fails with {@link CommitFailedException.Reason#NO_SUCH_KEY} if the key does not exist, with {@link CommitFailedException.Reason#HAS_CHILDREN}
-     * if it has children.
+     * Deletes an entry; fails with {@link CommitFailedException.Reason#NO_SUCH_KEY} if the key does not exist, with
+     * {@link CommitFailedException.Reason#HAS_CHILDREN} if it has children.
      *
      * @param key the key
      * @param expectedRevision as for {@link Update}

@@ -3,8 +3,8 @@ package io.quorate;
 import java.time.Duration;
 
 /**
- * A lease or a leadership is no longer proven. Another client may hold it now, so stop the work that needs it. Writes with its
- * guard or its fencing token are safe.
+ * A lease or a leadership is no longer proven. Another client may hold it now, so stop the work that needs it. Writes
+ * with its guard or its fencing token are safe.
  */
 public final class OwnershipLostException extends QuorateException {
 

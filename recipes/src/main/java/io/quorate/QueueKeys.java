@@ -1,10 +1,5 @@
 package io.quorate;
 
-import static java.util.Objects.requireNonNull;
-
-import io.quorate.recipe.RecipeKeys;
-import io.quorate.spi.TicketName;
-
 /** The keys above all names of each recipe. */
 final class QueueKeys {
 

@@ -1,88 +1,87 @@
 package io.quorate;
-import io.quorate.client.SessionSource;
-import io.quorate.recipe.RecipeHost;
-import io.quorate.client.ClientLifecycle;
-import io.quorate.spi.Backends;
 
 import io.quorate.barrier.DistributedBarrier;
 import io.quorate.barrier.DistributedLatch;
-import io.quorate.breaker.BreakerSnapshot;
-import io.quorate.breaker.CircuitBreaker;
-import io.quorate.breaker.CircuitBreakerOptions;
-import io.quorate.config.ConfigOptions;
-import io.quorate.config.ConfigPublisher;
-import io.quorate.config.ConfigWatcher;
-import io.quorate.discovery.BalancerOptions;
-import io.quorate.discovery.Endpoint;
-import io.quorate.discovery.RegistrationOptions;
-import io.quorate.discovery.ServiceBalancer;
-import io.quorate.discovery.ServiceRegistration;
-import io.quorate.group.GroupSnapshot;
-import io.quorate.group.Membership;
-import io.quorate.recipe.RecipeContext;
-import io.quorate.recipe.Failures;
-import io.quorate.recipe.CachingWatcher;
-import io.quorate.recipe.Projection;
-import io.quorate.recipe.RecipeKeys;
 import io.quorate.barrier.EntryLatch;
 import io.quorate.barrier.QueueBarrier;
 import io.quorate.breaker.BreakerProjection;
+import io.quorate.breaker.BreakerSnapshot;
 import io.quorate.breaker.Breakers;
+import io.quorate.breaker.CircuitBreaker;
+import io.quorate.breaker.CircuitBreakerOptions;
+import io.quorate.client.ClientLifecycle;
+import io.quorate.client.SessionSource;
 import io.quorate.config.ConfigKeys;
+import io.quorate.config.ConfigOptions;
+import io.quorate.config.ConfigPublisher;
+import io.quorate.config.ConfigWatcher;
 import io.quorate.config.ContentProjection;
 import io.quorate.config.InstancesProjection;
 import io.quorate.config.LiveConfig;
 import io.quorate.config.TreePublisher;
+import io.quorate.discovery.BalancerOptions;
+import io.quorate.discovery.Endpoint;
 import io.quorate.discovery.GroupRegistration;
 import io.quorate.discovery.LocalBalancer;
+import io.quorate.discovery.RegistrationOptions;
+import io.quorate.discovery.ServiceBalancer;
+import io.quorate.discovery.ServiceRegistration;
 import io.quorate.group.GroupProjection;
+import io.quorate.group.GroupSnapshot;
+import io.quorate.group.Membership;
 import io.quorate.group.QueueMembership;
-import io.quorate.job.JobProjection;
-import io.quorate.job.QueueScheduledJob;
-import io.quorate.leader.LeaderProjection;
-import io.quorate.leader.QueueLeaderElection;
-import io.quorate.leader.QueueLeaderLatch;
-import io.quorate.lock.QueueLock;
-import io.quorate.lock.QueueReadWriteLock;
-import io.quorate.lock.QueueSemaphore;
-import io.quorate.lock.QueuesProjection;
-import io.quorate.queue.TaskKeys;
-import io.quorate.queue.TaskQueues;
-import io.quorate.shard.PlannedShardOwner;
-import io.quorate.shard.ShardKeys;
-import io.quorate.shard.ShardLoads;
-import io.quorate.shard.ShardMapProjection;
-import io.quorate.value.SharedValues;
 import io.quorate.job.JobOptions;
+import io.quorate.job.JobProjection;
 import io.quorate.job.JobSnapshot;
+import io.quorate.job.QueueScheduledJob;
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
 import io.quorate.leader.LeaderElection;
 import io.quorate.leader.LeaderElectionOptions;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.leader.LeaderLatchOptions;
-import io.quorate.lease.Contender;
-import io.quorate.lease.QueueView;
+import io.quorate.leader.LeaderProjection;
+import io.quorate.leader.QueueLeaderElection;
+import io.quorate.leader.QueueLeaderLatch;
 import io.quorate.lease.Acquirable;
+import io.quorate.lease.Contender;
+import io.quorate.lease.LockLease;
+import io.quorate.lease.QueueView;
 import io.quorate.lock.DistributedLock;
 import io.quorate.lock.DistributedReadWriteLock;
 import io.quorate.lock.DistributedSemaphore;
-import io.quorate.lease.LockLease;
 import io.quorate.lock.LockOptions;
+import io.quorate.lock.QueueLock;
+import io.quorate.lock.QueueReadWriteLock;
+import io.quorate.lock.QueueSemaphore;
+import io.quorate.lock.QueuesProjection;
 import io.quorate.lock.SemaphoreOptions;
+import io.quorate.queue.TaskKeys;
 import io.quorate.queue.TaskQueue;
 import io.quorate.queue.TaskQueueOptions;
+import io.quorate.queue.TaskQueues;
+import io.quorate.recipe.Failures;
+import io.quorate.recipe.Projection;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.RecipeHost;
+import io.quorate.recipe.RecipeKeys;
+import io.quorate.shard.PlannedShardOwner;
+import io.quorate.shard.ShardKeys;
+import io.quorate.shard.ShardLoads;
 import io.quorate.shard.ShardMap;
+import io.quorate.shard.ShardMapProjection;
 import io.quorate.shard.ShardOptions;
 import io.quorate.shard.ShardOwner;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
+import io.quorate.spi.Backends;
 import io.quorate.spi.OpenSession;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.value.AtomicValue;
 import io.quorate.value.DistributedAtomicLong;
 import io.quorate.value.IdGenerator;
+import io.quorate.value.SharedValues;
 import io.quorate.value.ValueCodec;
 import java.util.Collection;
 import java.util.List;
@@ -96,11 +95,11 @@ import java.util.function.Function;
  * A client of a backend: the one entry point to all recipes.
  *
  * <p>A client has one session at a time, and its leases end with that session. After the session has expired, the next
- * operation opens a new one. The old leases do not come back. Safe for use by many threads; an
- * application needs one.
+ * operation opens a new one. The old leases do not come back. Safe for use by many threads; an application needs one.
  *
- * <p>The name of a lock or any other recipe is one or more key segments, such as {@code orders/42}. All clients that use the same name on the same
- * backend and namespace share the recipe. Each method that takes a name throws {@link InvalidKeyException} if it breaks the grammar of keys.
+ * <p>The name of a lock or any other recipe is one or more key segments, such as {@code orders/42}. All clients that
+ * use the same name on the same backend and namespace share the recipe. Each method that takes a name throws
+ * {@link InvalidKeyException} if it breaks the grammar of keys.
  *
  * <p>{@link #close()} gives back all that is held, once the bodies of elections have ended.
  */
@@ -136,8 +135,8 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     /**
      * Opens a client on the backend that a URI names. The backend is closed with the client.
      *
-     * <p>Each call with {@code embedded:} makes a quorum in this process for this client alone: two such clients do not exclude
-     * each other. Clients that are to share one are opened on backends of one ensemble, by
+     * <p>Each call with {@code embedded:} makes a quorum in this process for this client alone: two such clients do not
+     * exclude each other. Clients that are to share one are opened on backends of one ensemble, by
      * {@link #open(Backend, QuorateOptions)}.
      *
      * @param uri for example {@code zookeeper://host1:2181,host2:2181/namespace}, or {@code embedded:}
@@ -229,8 +228,8 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Returns the circuit breaker of the given name, whatever its options. If this client has none, starts one with the default options. See
-     * {@link #circuitBreaker(String, CircuitBreakerOptions)}.
+     * Returns the circuit breaker of the given name, whatever its options. If this client has none, starts one with the
+     * default options. See {@link #circuitBreaker(String, CircuitBreakerOptions)}.
      *
      * @throws SessionClosedException if this client is closed
      */
@@ -240,11 +239,11 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Returns the circuit breaker of the given name, which all clients on the same backend and namespace share. Each call returns the same
-     * object. Does not wait for the shared state.
+     * Returns the circuit breaker of the given name, which all clients on the same backend and namespace share. Each
+     * call returns the same object. Does not wait for the shared state.
      *
-     * @throws IllegalArgumentException if the breaker began with other options in this client. The predicates are not compared, because a lambda
-     *     may be another object each time
+     * @throws IllegalArgumentException if the breaker began with other options in this client. The predicates are not
+     *     compared, because a lambda may be another object each time
      * @throws SessionClosedException if this client is closed
      */
     public CircuitBreaker circuitBreaker(String name, CircuitBreakerOptions options) {
@@ -263,8 +262,8 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Returns the semaphore of the given name, with default options: one permit, unless another number is stored. The first
-     * acquisition stores this number for all clients.
+     * Returns the semaphore of the given name, with default options: one permit, unless another number is stored. The
+     * first acquisition stores this number for all clients.
      */
     public DistributedSemaphore semaphore(String name) {
         return semaphore(name, SemaphoreOptions.builder().build());
@@ -341,8 +340,9 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Watches the leader without being a candidate. The first candidate in the queue leads, or is about to. Use the answer for display and for requests to the
-     * leader; it proves nothing. The watcher begins at once, see {@link Watcher}.
+     * Watches the leader without being a candidate. The first candidate in the queue leads, or is about to. Use the
+     * answer for display and for requests to the leader; it proves nothing. The watcher begins at once, see
+     * {@link Watcher}.
      *
      * @param name the name of a leadership, as for {@link #leaderLatch(String)}
      * @throws SessionClosedException if this client is closed
@@ -353,9 +353,11 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Joins a group. Returns at once, see {@link Membership#state()}; the membership lasts until it or the client is closed.
+     * Joins a group. Returns at once, see {@link Membership#state()}; the membership lasts until it or the client is
+     * closed.
      *
-     * @param data what this member says about itself, such as its address; at most {@value Membership#MAX_DATA_BYTES} bytes
+     * @param data what this member says about itself, such as its address; at most {@value Membership#MAX_DATA_BYTES}
+     *     bytes
      * @throws TooLargeException if there is more data
      * @throws SessionClosedException if this client is closed
      */
@@ -383,8 +385,8 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Returns a job that runs once for each due time in the whole cluster. It takes part once it is started, together with all jobs of the
-     * same name on the same backend and namespace.
+     * Returns a job that runs once for each due time in the whole cluster. It takes part once it is started, together
+     * with all jobs of the same name on the same backend and namespace.
      *
      * @param schedule the due times, the same on all instances
      */
@@ -416,7 +418,8 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Returns an owner of shards with default options. See {@link #shardOwner(String, int, ShardOwner.Body, ShardOptions)}.
+     * Returns an owner of shards with default options. See {@link #shardOwner(String, int, ShardOwner.Body,
+     * ShardOptions)}.
      *
      * @throws IllegalArgumentException if the number of shards is out of its range
      */
@@ -425,9 +428,11 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Returns an owner that serves a share of the shards of a service, once it is started. Every instance of the service has one.
+     * Returns an owner that serves a share of the shards of a service, once it is started. Every instance of the
+     * service has one.
      *
-     * @param shards the number of shards, 1 to {@value ShardOwner#MAX_SHARDS}. All running instances must have the same.
+     * @param shards the number of shards, 1 to {@value ShardOwner#MAX_SHARDS}. All running instances must have the
+     *     same.
      * @throws IllegalArgumentException if the number of shards is out of its range
      */
     public ShardOwner shardOwner(String name, int shards, ShardOwner.Body body, ShardOptions options) {
@@ -435,7 +440,8 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Returns an owner of shards whose bodies need no threads of their own. See {@link #shardOwner(String, int, ShardOwner.Body, ShardOptions)}.
+     * Returns an owner of shards whose bodies need no threads of their own. See {@link #shardOwner(String, int,
+     * ShardOwner.Body, ShardOptions)}.
      *
      * @throws IllegalArgumentException if the number of shards is out of its range
      */
@@ -444,7 +450,8 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Watches which instance owns which shard of a service, for callers of that service. The watcher begins at once, see {@link Watcher}.
+     * Watches which instance owns which shard of a service, for callers of that service. The watcher begins at once,
+     * see {@link Watcher}.
      *
      * @throws SessionClosedException if this client is closed
      */
@@ -457,20 +464,24 @@ public final class Quorate implements RecipeHost, AutoCloseable {
         return new ShardKeys(context.key(QueueKeys.SHARDS, name, ShardKeys.LONGEST_PATH));
     }
 
-    /** Returns the task queue of the given name, with default options. See {@link #taskQueue(String, TaskQueueOptions)}. */
+    /**
+     * Returns the task queue of the given name, with default options. See {@link #taskQueue(String, TaskQueueOptions)}.
+     */
     public TaskQueue taskQueue(String name) {
         return taskQueue(name, TaskQueueOptions.builder().build());
     }
 
     /**
-     * Returns the task queue of the given name, for at most a thousand tasks at a time. <b>This is not a message queue</b>, see {@link TaskQueue}.
+     * Returns the task queue of the given name, for at most a thousand tasks at a time. <b>This is not a message
+     * queue</b>, see {@link TaskQueue}.
      */
     public TaskQueue taskQueue(String name, TaskQueueOptions options) {
         return taskQueues.get(name, new TaskKeys(context.key(QueueKeys.TASKS, name, TaskKeys.LONGEST_PATH)), options);
     }
 
     /**
-     * Registers this instance in a service, with default options. See {@link #registerService(String, Endpoint, RegistrationOptions)}.
+     * Registers this instance in a service, with default options. See {@link #registerService(String, Endpoint,
+     * RegistrationOptions)}.
      *
      * @throws SessionClosedException if this client is closed
      */
@@ -479,8 +490,8 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Registers this instance in a service. Call it once the server accepts connections. Returns at once, see {@link
-     * ServiceRegistration#state()}; the registration lasts until it or the client is closed.
+     * Registers this instance in a service. Call it once the server accepts connections. Returns at once, see
+     * {@link ServiceRegistration#state()}; the registration lasts until it or the client is closed.
      *
      * @param endpoint the address at which callers reach this instance
      * @throws SessionClosedException if this client is closed
@@ -491,7 +502,8 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Watches a service with default options, to divide calls among its instances. See {@link #watchService(String, BalancerOptions)}.
+     * Watches a service with default options, to divide calls among its instances. See {@link #watchService(String,
+     * BalancerOptions)}.
      *
      * @throws SessionClosedException if this client is closed
      */
@@ -500,8 +512,9 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Watches a service, to divide calls among its instances. The balancer begins at once; {@link ServiceBalancer#await(java.time.Duration)
-     * await} the first instances at the start. A client needs one for each service that it calls.
+     * Watches a service, to divide calls among its instances. The balancer begins at once;
+     * {@link ServiceBalancer#await(java.time.Duration) await} the first instances at the start. A client needs one for
+     * each service that it calls.
      *
      * @throws SessionClosedException if this client is closed
      */
@@ -523,14 +536,18 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     /**
      * Returns the barrier of the given name, which all clients on the same backend and namespace share.
      *
-     * @param parties how many parties enter together, 1 to {@value DistributedBarrier#MAX_PARTIES}; the same for all clients
+     * @param parties how many parties enter together, 1 to {@value DistributedBarrier#MAX_PARTIES}; the same for all
+     *     clients
      * @throws IllegalArgumentException if the number of parties is out of its range
      */
     public DistributedBarrier barrier(String name, int parties) {
         return new QueueBarrier(context, name, context.key(QueueKeys.BARRIERS, name), parties);
     }
 
-    /** Returns the number of the given name, which all clients on the same backend and namespace share. It is 0 at first. */
+    /**
+     * Returns the number of the given name, which all clients on the same backend and namespace share. It is 0 at
+     * first.
+     */
     public DistributedAtomicLong atomicLong(String name) {
         return values.atomicLong(name);
     }
@@ -544,14 +561,18 @@ public final class Quorate implements RecipeHost, AutoCloseable {
         return values.atomicValue(name, codec, initial);
     }
 
-    /** Returns a generator of ids that are unique among all clients that use the same name on the same backend and namespace. */
+    /**
+     * Returns a generator of ids that are unique among all clients that use the same name on the same backend and
+     * namespace.
+     */
     public IdGenerator idGenerator(String name) {
         return values.idGenerator(name, 0);
     }
 
     /**
-     * Returns a generator whose ids are all above a floor. You need it after a move to another backend, or after the restore of a backup:
-     * revisions begin again there, and ids with them. The backend keeps the highest floor, which then holds for all clients.
+     * Returns a generator whose ids are all above a floor. You need it after a move to another backend, or after the
+     * restore of a backup: revisions begin again there, and ids with them. The backend keeps the highest floor, which
+     * then holds for all clients.
      *
      * @param floor the highest id that was ever returned before the move, or any higher number; 0 to 2<sup>62</sup> - 1
      * @throws IllegalArgumentException if the floor is out of its range
@@ -588,22 +609,25 @@ public final class Quorate implements RecipeHost, AutoCloseable {
      * @throws InterruptedException if the thread is interrupted while it waits; the commit may have happened
      */
     public CommitResult commit(Commit commit) throws InterruptedException {
-        return context.awaitChange("the commit", "read before retrying", () -> context.call(session -> session.commit(commit)));
+        return context.awaitChange(
+                "the commit", "read before retrying", () -> context.call(session -> session.commit(commit)));
     }
 
     /**
-     * Commits without blocking. The future completes on the callback executor, and fails as {@link #commit} does. To cancel it does
-     * not call the commit back.
+     * Commits without blocking. The future completes on the callback executor, and fails as {@link #commit} does. To
+     * cancel it does not call the commit back.
      */
     public CompletableFuture<CommitResult> commitAsync(Commit commit) {
         return context.onCallbackExecutor(context.call(session -> session.commit(commit)));
     }
 
     /**
-     * Takes the place of a holder, a waiter or a leader away, and waits at most for the operation timeout. For operators.
+     * Takes the place of a holder, a waiter or a leader away, and waits at most for the operation timeout. For
+     * operators.
      *
-     * <p>The next client in the queue gets the lock at once. The evicted one learns of its loss within milliseconds, but until then it may go on
-     * working: only guards and fencing tokens stop its writes. If it still answers, {@linkplain io.quorate.lease.Contended#requestRevocation ask it to let go} first.
+     * <p>The next client in the queue gets the lock at once. The evicted one learns of its loss within milliseconds,
+     * but until then it may go on working: only guards and fencing tokens stop its writes. If it still answers,
+     * {@linkplain io.quorate.lease.Contended#requestRevocation ask it to let go} first.
      *
      * @param contender from a view of the queue, such as {@code lock("orders").view()}
      * @return false if it had left before
@@ -611,10 +635,14 @@ public final class Quorate implements RecipeHost, AutoCloseable {
      * @throws InterruptedException if the thread is interrupted while it waits; it may have happened
      */
     public boolean evict(Contender contender) throws InterruptedException {
-        return context.awaitChange("evicting " + contender.owner(), "it does no harm to try again", () -> evicting(contender));
+        return context.awaitChange(
+                "evicting " + contender.owner(), "it does no harm to try again", () -> evicting(contender));
     }
 
-    /** Takes a place in a queue away without blocking, as {@link #evict} does. The future completes on the callback executor. */
+    /**
+     * Takes a place in a queue away without blocking, as {@link #evict} does. The future completes on the callback
+     * executor.
+     */
     public CompletableFuture<Boolean> evictAsync(Contender contender) {
         return context.onCallbackExecutor(evicting(contender));
     }
@@ -645,8 +673,9 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Watches an entry and everything below it. The state is the map of these entries, which the watcher copies for each change: use it for
-     * hundreds of entries, not for many thousands. The watcher begins at once and survives the expiry of a session, see {@link Watcher}.
+     * Watches an entry and everything below it. The state is the map of these entries, which the watcher copies for
+     * each change: use it for hundreds of entries, not for many thousands. The watcher begins at once and survives the
+     * expiry of a session, see {@link Watcher}.
      *
      * @param key any key, which need not exist
      * @throws SessionClosedException if this client is closed
@@ -656,8 +685,8 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Describes the members or servers of the backend, and waits at most for the operation timeout. An unavailable backend is an
-     * answer, not a failure.
+     * Describes the members or servers of the backend, and waits at most for the operation timeout. An unavailable
+     * backend is an answer, not a failure.
      *
      * @throws TimeoutExceededException if the time was over
      * @throws InterruptedException if the thread is interrupted while it waits
@@ -666,14 +695,16 @@ public final class Quorate implements RecipeHost, AutoCloseable {
         return context.await("the description of the backend", sessions::describe);
     }
 
-    /** Describes the members or servers of the backend without blocking. The future completes on the callback executor. */
+    /**
+     * Describes the members or servers of the backend without blocking. The future completes on the callback executor.
+     */
     public CompletableFuture<BackendView> describeAsync() {
         return context.onCallbackExecutor(sessions.describe());
     }
 
     /**
-     * Lists the names of all recipes on the backend and namespace of this client, and waits at most for the operation timeout. For tools and
-     * operators: it takes several requests, and more if many names have a slash.
+     * Lists the names of all recipes on the backend and namespace of this client, and waits at most for the operation
+     * timeout. For tools and operators: it takes several requests, and more if many names have a slash.
      *
      * @throws TimeoutExceededException if the time was over
      * @throws InterruptedException if the thread is interrupted while it waits
@@ -682,7 +713,10 @@ public final class Quorate implements RecipeHost, AutoCloseable {
         return context.await("the catalog", this::scan);
     }
 
-    /** Lists the names of all recipes without blocking, as {@link #catalog()} does. The future completes on the callback executor. */
+    /**
+     * Lists the names of all recipes without blocking, as {@link #catalog()} does. The future completes on the callback
+     * executor.
+     */
     public CompletableFuture<Catalog> catalogAsync() {
         return context.onCallbackExecutor(scan());
     }
@@ -692,10 +726,12 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Watches the holders and waiters of all locks, all read-write locks, all semaphores or all leaderships. The state maps the names of those that
-     * a client holds or waits for. For tools: the backend reports each acquisition and each release while the watcher is open.
+     * Watches the holders and waiters of all locks, all read-write locks, all semaphores or all leaderships. The state
+     * maps the names of those that a client holds or waits for. For tools: the backend reports each acquisition and
+     * each release while the watcher is open.
      *
-     * <p>Scheduled jobs have a queue as well: the holder is the instance that starts the next run, and the waiters are the others.
+     * <p>Scheduled jobs have a queue as well: the holder is the instance that starts the next run, and the waiters are
+     * the others.
      *
      * @throws IllegalArgumentException if the kind has no queue of holders and waiters
      * @throws SessionClosedException if this client is closed
@@ -721,8 +757,8 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Watches what the instances of each circuit breaker share: its state, and the calls of each instance. The state maps the names of the breakers that were
-     * ever open or have calls. For tools, which need no breaker of their own.
+     * Watches what the instances of each circuit breaker share: its state, and the calls of each instance. The state
+     * maps the names of the breakers that were ever open or have calls. For tools, which need no breaker of their own.
      *
      * @throws SessionClosedException if this client is closed
      */
@@ -781,8 +817,9 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Lists the open sessions of all clients with the entries that they own, and waits at most for the operation timeout. For tools and operators: it reads
-     * all entries of the namespace. On ZooKeeper, a session without entries is missing, and timeouts are not known.
+     * Lists the open sessions of all clients with the entries that they own, and waits at most for the operation
+     * timeout. For tools and operators: it reads all entries of the namespace. On ZooKeeper, a session without entries
+     * is missing, and timeouts are not known.
      *
      * @throws TimeoutExceededException if the time was over
      * @throws InterruptedException if the thread is interrupted while it waits
@@ -791,26 +828,34 @@ public final class Quorate implements RecipeHost, AutoCloseable {
         return context.await("the list of sessions", sessions::allSessions);
     }
 
-    /** Lists the open sessions without blocking, as {@link #sessions()} does. The future completes on the callback executor. */
+    /**
+     * Lists the open sessions without blocking, as {@link #sessions()} does. The future completes on the callback
+     * executor.
+     */
     public CompletableFuture<List<OpenSession>> sessionsAsync() {
         return context.onCallbackExecutor(sessions.allSessions());
     }
 
     /**
-     * Ends the session of any client, which loses all that it owns, and waits at most for the operation timeout. Does nothing if the session has ended. For
-     * operators.
+     * Ends the session of any client, which loses all that it owns, and waits at most for the operation timeout. Does
+     * nothing if the session has ended. For operators.
      *
-     * <p>The client learns of it within milliseconds and continues with a new session. Until then it may go on working, as after {@link #evict}.
+     * <p>The client learns of it within milliseconds and continues with a new session. Until then it may go on working,
+     * as after {@link #evict}.
      *
      * @throws UnsupportedOperationException if the backend does not support this, as ZooKeeper
      * @throws OutcomeUnknownException if the time was over, and it may have happened
      * @throws InterruptedException if the thread is interrupted while it waits; it may have happened
      */
     public void endSession(SessionId session) throws InterruptedException {
-        context.awaitChange("ending session " + session, "it does no harm to try again", () -> sessions.endSession(session));
+        context.awaitChange(
+                "ending session " + session, "it does no harm to try again", () -> sessions.endSession(session));
     }
 
-    /** Ends the session of any client without blocking, as {@link #endSession} does. The future completes on the callback executor. */
+    /**
+     * Ends the session of any client without blocking, as {@link #endSession} does. The future completes on the
+     * callback executor.
+     */
     public CompletableFuture<Void> endSessionAsync(SessionId session) {
         return context.onCallbackExecutor(sessions.endSession(session));
     }
@@ -832,11 +877,12 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Closes the client as {@link #closeAsync()} does and waits for its threads to end: for bodies of elections as long as their
-     * {@linkplain LeaderElectionOptions#closeGrace() grace}, for registrations as long as their {@linkplain
-     * RegistrationOptions#drainTime() drain time}, for anything else that still runs until the operation timeout is over.
-     * Callable from any thread; from a callback or an event loop it does not wait. With the backend down it returns after the connection timeout at
-     * most; the backend then frees what was held when the session expires there.
+     * Closes the client as {@link #closeAsync()} does and waits for its threads to end: for bodies of elections as long
+     * as their {@linkplain LeaderElectionOptions#closeGrace() grace}, for registrations as long as their
+     * {@linkplain RegistrationOptions#drainTime() drain time}, for anything else that still runs until the operation
+     * timeout is over. Callable from any thread; from a callback or an event loop it does not wait. With the backend
+     * down it returns after the connection timeout at most; the backend then frees what was held when the session
+     * expires there.
      */
     @Override
     public void close() {

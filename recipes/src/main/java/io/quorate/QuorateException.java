@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The root of all failures that Quorate reports.
  *
- * <p>{@link #outcome()} tells the caller whether the operation took effect. Each message says what happened and what to do next.
+ * <p>{@link #outcome()} tells the caller whether the operation took effect. Each message says what happened and what to
+ * do next.
  */
 public abstract class QuorateException extends RuntimeException {
 

@@ -1,16 +1,15 @@
 package io.quorate;
 
-
 /**
  * Receives the events of a client, for metrics and logs.
  *
- * <p>The client calls the listener on its callback executor, one event at a time, and the events of each recipe in their order. If the
- * listener throws, the client logs it and delivers the next event. If the listener is slow, up to 4,096 events wait for it. Further events of
- * locks and operations are dropped, and others only if 1,024 more wait; {@link EventsDropped} reports how many. Without a listener the client
- * measures nothing.
+ * <p>The client calls the listener on its callback executor, one event at a time, and the events of each recipe in
+ * their order. If the listener throws, the client logs it and delivers the next event. If the listener is slow, up to
+ * 4,096 events wait for it. Further events of locks and operations are dropped, and others only if 1,024 more wait;
+ * {@link EventsDropped} reports how many. Without a listener the client measures nothing.
  *
- * <p>An event names the <em>family</em> of a lock and not its name: {@code orders} for {@code orders/42}. A metric with the family as its
- * label has few time series.
+ * <p>An event names the <em>family</em> of a lock and not its name: {@code orders} for {@code orders/42}. A metric with
+ * the family as its label has few time series.
  */
 @FunctionalInterface
 public interface QuorateListener {

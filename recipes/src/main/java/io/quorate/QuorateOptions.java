@@ -115,8 +115,9 @@ public final class QuorateOptions {
         }
 
         /**
-         * Sets the name of this client, as people see it in the queue of a lock: 1 to 128 characters without control characters. The
-         * default contains the process id only, which is the same in many containers; set the name of the instance to tell them apart.
+         * Sets the name of this client, as people see it in the queue of a lock: 1 to 128 characters without control
+         * characters. The default contains the process id only, which is the same in many containers; set the name of
+         * the instance to tell them apart.
          */
         public Builder ownerName(String value) {
             this.ownerName = value;
@@ -129,7 +130,10 @@ public final class QuorateOptions {
             return this;
         }
 
-        /** Sets how long a blocking operation without a limit of its own waits for the backend; positive. The default is 10 seconds. */
+        /**
+         * Sets how long a blocking operation without a limit of its own waits for the backend; positive. The default is
+         * 10 seconds.
+         */
         public Builder operationTimeout(Duration value) {
             this.operationTimeout = value;
             return this;
@@ -142,8 +146,8 @@ public final class QuorateOptions {
         }
 
         /**
-         * Sets the executor that runs callbacks and completes the futures of recipes. The client never shuts it down. By default the
-         * client uses daemon threads of its own.
+         * Sets the executor that runs callbacks and completes the futures of recipes. The client never shuts it down.
+         * By default the client uses daemon threads of its own.
          */
         public Builder callbackExecutor(Executor value) {
             this.callbackExecutor = Optional.of(value);

@@ -3,7 +3,8 @@ package io.quorate;
 import java.time.Duration;
 
 /**
- * The caller's time limit has passed. The operation did not take effect, and the client removes everything that it may have left in the backend.
+ * The caller's time limit has passed. The operation did not take effect, and the client removes everything that it may
+ * have left in the backend.
  */
 public final class TimeoutExceededException extends QuorateException {
 

@@ -8,9 +8,9 @@ import java.util.function.Predicate;
 /**
  * Follows a state that all clients of a backend share, such as the members of a group.
  *
- * <p>A watcher begins to read when it is created, and follows its client from session to session until it is closed. Each
- * state is one that really existed; states in between may be skipped, and the latest one always arrives. While the backend
- * cannot be reached, the last state remains, and {@link #age()} says since when it may be out of date.
+ * <p>A watcher begins to read when it is created, and follows its client from session to session until it is closed.
+ * Each state is one that really existed; states in between may be skipped, and the latest one always arrives. While the
+ * backend cannot be reached, the last state remains, and {@link #age()} says since when it may be out of date.
  *
  * <p>Safe for use by many threads.
  *
@@ -24,8 +24,8 @@ public interface Watcher<T> extends AutoCloseable {
     /**
      * Returns the latest state, without asking the backend.
      *
-     * @throws BackendUnavailableException if none has arrived yet, with the reason that is known; {@link #await(Duration) await}
-     *     it at the start
+     * @throws BackendUnavailableException if none has arrived yet, with the reason that is known;
+     *     {@link #await(Duration) await} it at the start
      */
     T current();
 
@@ -51,29 +51,31 @@ public interface Watcher<T> extends AutoCloseable {
     T await(Predicate<? super T> condition, Duration atMost) throws InterruptedException;
 
     /**
-     * Returns a future of the first state from now on that meets a condition. It completes on the callback executor of the
-     * client, which also calls the condition, and fails with {@link IllegalStateException} if the watcher is closed. Cancelling
-     * it stops the waiting.
+     * Returns a future of the first state from now on that meets a condition. It completes on the callback executor of
+     * the client, which also calls the condition, and fails with {@link IllegalStateException} if the watcher is
+     * closed. Cancelling it stops the waiting.
      */
     CompletableFuture<T> awaitAsync(Predicate<? super T> condition);
 
     /**
-     * Registers a listener. The callback executor of the client calls it for the latest state, if there is one, and for each
-     * later one, one call at a time and in order. States that arrive while it works are merged into one change. If it throws, the
-     * exception is logged.
+     * Registers a listener. The callback executor of the client calls it for the latest state, if there is one, and for
+     * each later one, one call at a time and in order. States that arrive while it works are merged into one change. If
+     * it throws, the exception is logged.
      *
      * @return closes to forget the listener
      */
     Subscription onChange(Consumer<? super Change<T>> listener);
 
-    /** Returns whether changes arrive at the moment: there is a state, and a connection on which it is kept up to date. */
+    /**
+     * Returns whether changes arrive at the moment: there is a state, and a connection on which it is kept up to date.
+     */
     default boolean isConnected() {
         return age().isZero();
     }
 
     /**
-     * Returns for how long the state may have been out of date: zero while changes arrive, else the time since the connection was
-     * lost.
+     * Returns for how long the state may have been out of date: zero while changes arrive, else the time since the
+     * connection was lost.
      */
     Duration age();
 

@@ -1,6 +1,4 @@
-/**
- * The entry point: {@link io.quorate.Quorate} opens a client on a backend and hands out recipes.
- */
+/** The entry point: {@link io.quorate.Quorate} opens a client on a backend and hands out recipes. */
 @NullMarked
 package io.quorate;
 

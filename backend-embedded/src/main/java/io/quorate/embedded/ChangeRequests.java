@@ -15,12 +15,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Asks the leader to change the members of the ensemble. It repeats each request until the committed list has the result, because a leader
- * that ends cannot answer. The loop calls {@link #update}; any thread may add a request.
+ * Asks the leader to change the members of the ensemble. It repeats each request until the committed list has the
+ * result, because a leader that ends cannot answer. The loop calls {@link #update}; any thread may add a request.
  */
 final class ChangeRequests {
 
-    /** Completes and checks a change once the member knows the present list. The loop calls it, so it must not block. */
+    /**
+     * Completes and checks a change once the member knows the present list. The loop calls it, so it must not block.
+     */
     interface Preparation {
 
         /** Returns the change to ask for. The future fails with the reason against it. */

@@ -20,8 +20,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data directory of an ensemble or of a member cannot be used. The message names the directory, the file and the place in
- * it if there is one, and says what to do.
+ * The data directory of an ensemble or of a member cannot be used. The message names the directory, the file and the
+ * place in it if there is one, and says what to do.
  */
 public final class DataDirectoryException extends QuorateException {
 
@@ -86,7 +86,10 @@ public final class DataDirectoryException extends QuorateException {
         return refusal(cause) == null ? Reason.FAILED : Reason.INACCESSIBLE;
     }
 
-    /** Returns how the file system has refused, if it has: Java's exceptions name the file and leave the rest to their type. */
+    /**
+     * Returns how the file system has refused, if it has: Java's exceptions name the file and leave the rest to their
+     * type.
+     */
     private static @Nullable String refusal(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof AccessDeniedException denied) {

@@ -2,9 +2,9 @@ package io.quorate.embedded;
 
 import static io.quorate.internal.Printable.printable;
 
+import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendProvider;
-import io.quorate.internal.EscapingLogger;
 import java.net.URI;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -19,8 +19,8 @@ import org.slf4j.Logger;
  *   <li>{@code embedded:/var/lib/app}, or {@code embedded:/var/lib/app?members=3}: durable, below a directory
  * </ul>
  *
- * <p>Without {@code members} there is one: it starts fastest, and in one process more of them survive faults that only tests
- * cause. The backend owns its ensemble: it starts with the first session and ends with {@link Backend#close}.
+ * <p>Without {@code members} there is one: it starts fastest, and in one process more of them survive faults that only
+ * tests cause. The backend owns its ensemble: it starts with the first session and ends with {@link Backend#close}.
  *
  * <p>A directory has one owner. A second backend for the same directory, in this process or another, fails with
  * {@link DataDirectoryException} as soon as it opens a session; clients that are to share an ensemble share an
@@ -33,7 +33,10 @@ public final class EmbeddedBackendProvider implements BackendProvider {
     private static final String FORM = "; the form is embedded:[/directory][?members=N]";
     private static final String MEMBERS = "members=";
 
-    /** The character by which {@link URI} replaces bytes that are not UTF-8, so that several directories would become one. */
+    /**
+     * The character by which {@link URI} replaces bytes that are not UTF-8, so that several directories would become
+     * one.
+     */
     private static final char UNDECODABLE = '\uFFFD';
 
     /** For {@link java.util.ServiceLoader}. */

@@ -46,9 +46,9 @@ import org.slf4j.Logger;
  * }
  * }</pre>
  *
- * <p>One daemon thread drives all members; each durable member has another one for its disk. A few more run the event loops
- * of the sessions, as long as no blocked caller does. Nothing is started before {@link #start()} or the first session. Safe for use by
- * many threads.
+ * <p>One daemon thread drives all members; each durable member has another one for its disk. A few more run the event
+ * loops of the sessions, as long as no blocked caller does. Nothing is started before {@link #start()} or the first
+ * session. Safe for use by many threads.
  */
 public final class EmbeddedEnsemble implements AutoCloseable {
 
@@ -91,7 +91,8 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     }
 
     /**
-     * Returns an ensemble that keeps its data below a directory; it is not started, and nothing is read or created before.
+     * Returns an ensemble that keeps its data below a directory; it is not started, and nothing is read or created
+     * before.
      *
      * @param directory where; it is created if it is absent, with its parents
      * @param members the number of members, 1 to 7; the number that the directory was made with, if it was used before
@@ -119,14 +120,16 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     // ---- life
 
     /**
-     * Starts all members and returns as soon as all have read their directories and a write would succeed. Idempotent: if the
-     * ensemble runs, it returns as soon as it has served for the first time. An ensemble that failed to start is closed; to try again, create another one.
+     * Starts all members and returns as soon as all have read their directories and a write would succeed. Idempotent:
+     * if the ensemble runs, it returns as soon as it has served for the first time. An ensemble that failed to start is
+     * closed; to try again, create another one.
      *
      * @return this
-     * @throws DataDirectoryException if too many members could not use their directories, or one of them for a reason that
-     *     somebody must mend; the ensemble is closed then
-     * @throws BackendUnavailableException if no leader was established within {@link EnsembleOptions#startTimeout()}, or the
-     *     thread was interrupted (it still is then), or another one closed the ensemble; the ensemble is closed then
+     * @throws DataDirectoryException if too many members could not use their directories, or one of them for a reason
+     *     that somebody must mend; the ensemble is closed then
+     * @throws BackendUnavailableException if no leader was established within {@link EnsembleOptions#startTimeout()},
+     *     or the thread was interrupted (it still is then), or another one closed the ensemble; the ensemble is closed
+     *     then
      * @throws IllegalStateException if the ensemble was closed before
      */
     public EmbeddedEnsemble start() {
@@ -161,10 +164,11 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     }
 
     /**
-     * Closes all backends of this ensemble with their sessions, then stops the members and joins their threads; what was
-     * acknowledged is on their disks, if they have any. Idempotent: further calls return at once, even while the first is under
-     * way. An interrupt does not end the wait, and is kept for the caller. If a disk holds a member up for longer than
-     * {@link EnsembleOptions#startTimeout()} the method returns with a warning in the log, and the rest ends by itself.
+     * Closes all backends of this ensemble with their sessions, then stops the members and joins their threads; what
+     * was acknowledged is on their disks, if they have any. Idempotent: further calls return at once, even while the
+     * first is under way. An interrupt does not end the wait, and is kept for the caller. If a disk holds a member up
+     * for longer than {@link EnsembleOptions#startTimeout()} the method returns with a warning in the log, and the rest
+     * ends by itself.
      */
     @Override
     public void close() {
@@ -181,8 +185,8 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     // ---- use
 
     /**
-     * Returns a new client of this ensemble. Closing it closes its sessions and leaves the ensemble alone. A client may be made
-     * before the ensemble is started; its sessions open as soon as there is a leader, or fail after
+     * Returns a new client of this ensemble. Closing it closes its sessions and leaves the ensemble alone. A client may
+     * be made before the ensemble is started; its sessions open as soon as there is a leader, or fail after
      * {@link EnsembleOptions#connectionTimeout()}.
      *
      * @throws IllegalStateException if the ensemble is closed
@@ -203,10 +207,11 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     }
 
     /**
-     * Begins to listen for unmodified ZooKeeper clients, on the loopback interface. Closing the ensemble closes the port. Clients are turned away
-     * until the ensemble is started.
+     * Begins to listen for unmodified ZooKeeper clients, on the loopback interface. Closing the ensemble closes the
+     * port. Clients are turned away until the ensemble is started.
      *
-     * @param ports the port number of each member, in the order of their ids, 0 for any that is free; none at all if all may be any
+     * @param ports the port number of each member, in the order of their ids, 0 for any that is free; none at all if
+     *     all may be any
      * @throws IllegalArgumentException if there are more or fewer port numbers than members, or one is out of range
      * @throws IllegalStateException if the ensemble is closed, or has a port that is not closed
      * @throws UncheckedIOException if a port number is in use
@@ -252,8 +257,8 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     // ---- members
 
     /**
-     * Returns the id of the member that leads and takes writes; empty while there is none, and before the start and after the
-     * end of the ensemble.
+     * Returns the id of the member that leads and takes writes; empty while there is none, and before the start and
+     * after the end of the ensemble.
      */
     public OptionalInt leader() {
         if (!host.isStarted() || host.isClosed()) {
@@ -267,38 +272,39 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     }
 
     /**
-     * Stops a member in good order and returns when it has released what it held. Its sessions move to other members first; a leader
-     * finishes what it has proposed and hands its seat over, so that callers notice a pause at most. Does nothing if the
-     * member does not run.
+     * Stops a member in good order and returns when it has released what it held. Its sessions move to other members
+     * first; a leader finishes what it has proposed and hands its seat over, so that callers notice a pause at most.
+     * Does nothing if the member does not run.
      *
-     * <p>If those that remain are no quorum, more than half of all members, nothing is served before enough are started again: operations wait
-     * for that as long as their sessions live. An interrupt does not end the wait; it is kept for the caller.
+     * <p>If those that remain are no quorum, more than half of all members, nothing is served before enough are started
+     * again: operations wait for that as long as their sessions live. An interrupt does not end the wait; it is kept
+     * for the caller.
      *
      * @param id 1 to the number of members
      * @throws IllegalArgumentException if there is no such member
-     * @throws IllegalStateException if the ensemble is not started or is closed, or the member's disk holds it up for longer
-     *     than {@link EnsembleOptions#startTimeout()}
+     * @throws IllegalStateException if the ensemble is not started or is closed, or the member's disk holds it up for
+     *     longer than {@link EnsembleOptions#startTimeout()}
      */
     public void stop(int id) {
         host.end(id, Member::stop);
     }
 
     /**
-     * Ends a member without a farewell, as if its process had died, and returns when it has released what it held. Does nothing
-     * if the member does not run. For the rest the same as {@link #stop(int)}.
+     * Ends a member without a farewell, as if its process had died, and returns when it has released what it held. Does
+     * nothing if the member does not run. For the rest the same as {@link #stop(int)}.
      *
      * @param id 1 to the number of members
      * @throws IllegalArgumentException if there is no such member
-     * @throws IllegalStateException if the ensemble is not started or is closed, or the member's disk holds it up for longer
-     *     than {@link EnsembleOptions#startTimeout()}
+     * @throws IllegalStateException if the ensemble is not started or is closed, or the member's disk holds it up for
+     *     longer than {@link EnsembleOptions#startTimeout()}
      */
     public void kill(int id) {
         host.end(id, Member::kill);
     }
 
     /**
-     * Starts a member that was stopped or killed, or failed, and returns at once; the member catches up by itself. Whether it could
-     * use its directory is told by its {@linkplain #status() status}.
+     * Starts a member that was stopped or killed, or failed, and returns at once; the member catches up by itself.
+     * Whether it could use its directory is told by its {@linkplain #status() status}.
      *
      * @param id 1 to the number of members
      * @throws IllegalArgumentException if there is no such member
@@ -309,12 +315,13 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     }
 
     /**
-     * Adds a member to the ensemble while clients use it, and waits until it votes. The new member gets the smallest free id. To
-     * open a durable ensemble again later, name the largest id that it has then as the number of members.
+     * Adds a member to the ensemble while clients use it, and waits until it votes. The new member gets the smallest
+     * free id. To open a durable ensemble again later, name the largest id that it has then as the number of members.
      *
      * @param timeout how long at most
      * @return the id of the new member
-     * @throws IllegalStateException if the ensemble is not started or is closed, has seven members, or refuses the change
+     * @throws IllegalStateException if the ensemble is not started or is closed, has seven members, or refuses the
+     *     change
      * @throws BackendUnavailableException if the member does not vote in time
      * @throws InterruptedException if the thread is interrupted while it waits
      */

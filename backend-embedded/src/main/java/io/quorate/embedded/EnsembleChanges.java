@@ -114,7 +114,8 @@ record EnsembleChanges(
             throw new IllegalArgumentException("there is no member " + id + "; the members are " + members);
         }
         MemberChange change = new MemberChange(MemberChange.Kind.REMOVE, id, "", "");
-        return membership.changes.add(ChangeRequests.Request.of(log, text(change, requester), change), eventLoops.get());
+        return membership.changes.add(
+                ChangeRequests.Request.of(log, text(change, requester), change), eventLoops.get());
     }
 
     private String text(MemberChange change, String requester) {

@@ -13,9 +13,9 @@ import io.quorate.embedded.transport.TcpSettings;
 import io.quorate.embedded.zab.MemberChange;
 import io.quorate.embedded.zookeeper.PortServer;
 import io.quorate.embedded.zookeeper.PortSettings;
+import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
-import io.quorate.internal.EscapingLogger;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
@@ -45,13 +45,14 @@ import org.slf4j.Logger;
  * }
  * }</pre>
  *
- * <p>An application with three instances starts one member in each, and needs no servers. The sessions of this process are served by
- * its own member, which sends what they write to the leader; while fewer than a quorum of the members run and reach each other they wait, as
- * long as they live.
+ * <p>An application with three instances starts one member in each, and needs no servers. The sessions of this process
+ * are served by its own member, which sends what they write to the leader; while fewer than a quorum of the members run
+ * and reach each other they wait, as long as they live.
  *
- * <p>The member has a daemon thread for itself and one for its disk, one that accepts connections, one for each member with a smaller id that it
- * connects to, and two for each connection, and one for all ZooKeeper clients; their names begin with {@code quorate-}. Nothing is started before
- * {@link #start()} or the first session. Safe for use by many threads.
+ * <p>The member has a daemon thread for itself and one for its disk, one that accepts connections, one for each member
+ * with a smaller id that it connects to, and two for each connection, and one for all ZooKeeper clients; their names
+ * begin with {@code quorate-}. Nothing is started before {@link #start()} or the first session. Safe for use by many
+ * threads.
  */
 public final class EnsembleMember implements AutoCloseable {
 
@@ -73,7 +74,10 @@ public final class EnsembleMember implements AutoCloseable {
     private final TcpNetwork network;
     private final MemberManagement management = new MemberManagement();
     private final EnsembleChanges changes;
-    /** Held while the member acquires or releases anything, so that a stop releases all that a concurrent start has acquired. */
+    /**
+     * Held while the member acquires or releases anything, so that a stop releases all that a concurrent start has
+     * acquired.
+     */
     private final ReentrantLock lifecycle = new ReentrantLock();
 
     private volatile int port;
@@ -142,17 +146,17 @@ public final class EnsembleMember implements AutoCloseable {
     // ---- life
 
     /**
-     * Starts the member and returns as soon as it takes part, or waits for the others to begin a new cluster with it. It does not
-     * wait for a leader: that needs other members, which may be started after this one; see {@link #awaitServing}. A member that
-     * failed to start is closed; to try again, create another one.
+     * Starts the member and returns as soon as it takes part, or waits for the others to begin a new cluster with it.
+     * It does not wait for a leader: that needs other members, which may be started after this one; see
+     * {@link #awaitServing}. A member that failed to start is closed; to try again, create another one.
      *
      * @return this
-     * @throws IllegalArgumentException if the member would be reachable from other machines, and neither mutual TLS protects it nor
-     *     the configuration says that this is accepted; nothing was opened
+     * @throws IllegalArgumentException if the member would be reachable from other machines, and neither mutual TLS
+     *     protects it nor the configuration says that this is accepted; nothing was opened
      * @throws DataDirectoryException if the directory cannot be used
-     * @throws BackendUnavailableException if the port cannot be opened, or a file of the configuration cannot be used, or the directory was not
-     *     recovered within {@link MemberOptions#startTimeout()}, or the thread was interrupted (it still is then), or another one closed the
-     *     member meanwhile
+     * @throws BackendUnavailableException if the port cannot be opened, or a file of the configuration cannot be used,
+     *     or the directory was not recovered within {@link MemberOptions#startTimeout()}, or the thread was interrupted
+     *     (it still is then), or another one closed the member meanwhile
      * @throws IllegalStateException if the member was started or closed before
      */
     public EnsembleMember start() {
@@ -183,7 +187,10 @@ public final class EnsembleMember implements AutoCloseable {
         }
     }
 
-    /** Opens all that the member needs, and starts it. If this fails, the caller stops the member, which releases what was opened. */
+    /**
+     * Opens all that the member needs, and starts it. If this fails, the caller stops the member, which releases what
+     * was opened.
+     */
     private void acquire() {
         checkNotClosed();
         trust.open();
@@ -239,7 +246,10 @@ public final class EnsembleMember implements AutoCloseable {
         return host;
     }
 
-    /** Listens for ZooKeeper clients: on the loopback interface if it has a port number there, or else with TLS on the wanted address. */
+    /**
+     * Listens for ZooKeeper clients: on the loopback interface if it has a port number there, or else with TLS on the
+     * wanted address.
+     */
     private void openZooKeeperPort(String wanted) {
         OptionalInt loopback = config.zooKeeperPort();
         PortSettings settings = config.zooKeeperOptions().settings();
@@ -284,7 +294,9 @@ public final class EnsembleMember implements AutoCloseable {
         }
     }
 
-    /** A thread that closes the member waits for the lifecycle lock, and then releases what this thread has acquired. */
+    /**
+     * A thread that closes the member waits for the lifecycle lock, and then releases what this thread has acquired.
+     */
     private void checkNotClosed() {
         if (host.isClosed()) {
             throw closedMeanwhile();
@@ -313,11 +325,12 @@ public final class EnsembleMember implements AutoCloseable {
     }
 
     /**
-     * Stops the member in good order: its sessions are closed, a leader finishes what it has proposed and hands its seat over, and what was
-     * acknowledged is on its disk. A member that does not reach a quorum waits for nobody: the ensemble expires its sessions, and what they have
-     * in flight fails. Returns when everything is released, or with a warning in the log if the disk holds it up for longer
-     * than {@link MemberOptions#startTimeout()}. A stopped member is closed; to start it again, create another one. Idempotent. An interrupt does
-     * not end the wait, and is kept for the caller.
+     * Stops the member in good order: its sessions are closed, a leader finishes what it has proposed and hands its
+     * seat over, and what was acknowledged is on its disk. A member that does not reach a quorum waits for nobody: the
+     * ensemble expires its sessions, and what they have in flight fails. Returns when everything is released, or with a
+     * warning in the log if the disk holds it up for longer than {@link MemberOptions#startTimeout()}. A stopped member
+     * is closed; to start it again, create another one. Idempotent. An interrupt does not end the wait, and is kept for
+     * the caller.
      */
     public void stop() {
         if (!host.markClosed(closedMeanwhile())) {
@@ -346,9 +359,9 @@ public final class EnsembleMember implements AutoCloseable {
     // ---- use
 
     /**
-     * Returns a new client, whose sessions are served by this member. Closing it closes its sessions and leaves the member alone. A client may
-     * be made before the member is started; its sessions open as soon as there is a leader, or fail after
-     * {@link MemberOptions#connectionTimeout()}.
+     * Returns a new client, whose sessions are served by this member. Closing it closes its sessions and leaves the
+     * member alone. A client may be made before the member is started; its sessions open as soon as there is a leader,
+     * or fail after {@link MemberOptions#connectionTimeout()}.
      *
      * @throws IllegalStateException if the member is closed
      */
@@ -357,7 +370,8 @@ public final class EnsembleMember implements AutoCloseable {
     }
 
     /**
-     * Waits until this member serves its sessions: it leads, or follows a leader, and a quorum is with it. Ends early if the member stops or fails.
+     * Waits until this member serves its sessions: it leads, or follows a leader, and a quorum is with it. Ends early
+     * if the member stops or fails.
      *
      * @param timeout how long at most
      * @return whether it does
@@ -377,20 +391,21 @@ public final class EnsembleMember implements AutoCloseable {
     }
 
     /**
-     * Returns what the ensemble looked like a moment ago, as far as this member knows: its own role, and of the others whether they lead and whether
-     * it is connected to them. Never blocks.
+     * Returns what the ensemble looked like a moment ago, as far as this member knows: its own role, and of the others
+     * whether they lead and whether it is connected to them. Never blocks.
      */
     public BackendView describe() {
         return membership.describe();
     }
 
     /**
-     * Shows this member over JMX, as {@link EnsembleMemberMXBean}, until it is stopped. Nothing is shown unless this is called; it may be called
-     * before the start.
+     * Shows this member over JMX, as {@link EnsembleMemberMXBean}, until it is stopped. Nothing is shown unless this is
+     * called; it may be called before the start.
      *
      * @param server where to register it, such as that of {@code ManagementFactory.getPlatformMBeanServer()}
      * @return the name: {@code io.quorate:type=EnsembleMember,cluster=NAME,member=ID}
-     * @throws IllegalStateException if the member is closed, or a member of that id and cluster is registered there already
+     * @throws IllegalStateException if the member is closed, or a member of that id and cluster is registered there
+     *     already
      */
     public ObjectName register(MBeanServer server) {
         lifecycle.lock();
@@ -402,7 +417,10 @@ public final class EnsembleMember implements AutoCloseable {
         }
     }
 
-    /** Returns the figures that {@link #register} shows over JMX, for other monitoring. Each call of their methods returns the present value. */
+    /**
+     * Returns the figures that {@link #register} shows over JMX, for other monitoring. Each call of their methods
+     * returns the present value.
+     */
     public EnsembleMemberMXBean figures() {
         return new MemberAttributes(config, membership, network);
     }
@@ -410,19 +428,21 @@ public final class EnsembleMember implements AutoCloseable {
     // ---- the members of the ensemble
 
     /**
-     * Adds a member to the ensemble while it serves, and returns a future that completes when the new member votes. Start the new member
-     * before or after this call, with an empty directory, without {@code bootstrap}, and with the addresses of all members. It first copies
-     * everything from the leader.
+     * Adds a member to the ensemble while it serves, and returns a future that completes when the new member votes.
+     * Start the new member before or after this call, with an empty directory, without {@code bootstrap}, and with the
+     * addresses of all members. It first copies everything from the leader.
      *
-     * <p>If the ensemble has a member with this id, the others reach it at the new address from now on. To replace a machine, stop the old
-     * process, call this, and start the new one. While the member runs, the change is refused unless it answers at the new address.
+     * <p>If the ensemble has a member with this id, the others reach it at the new address from now on. To replace a
+     * machine, stop the old process, call this, and start the new one. While the member runs, the change is refused
+     * unless it answers at the new address.
      *
-     * <p>The members change one at a time. The future fails with an {@link IllegalStateException} that says what to do if another change is
-     * not complete, or if this one would stop the ensemble. While there is no quorum, it waits.
+     * <p>The members change one at a time. The future fails with an {@link IllegalStateException} that says what to do
+     * if another change is not complete, or if this one would stop the ensemble. While there is no quorum, it waits.
      *
      * @param id the smallest free one
-     * @param address {@code host:port} or {@code [IPv6]:port}; empty if the ensemble or the configurations of all members have it. With mutual TLS, the certificate of the new member must have this host as an
-     *     alternative name, unless the configuration of this member has its identity
+     * @param address {@code host:port} or {@code [IPv6]:port}; empty if the ensemble or the configurations of all
+     *     members have it. With mutual TLS, the certificate of the new member must have this host as an alternative
+     *     name, unless the configuration of this member has its identity
      * @throws IllegalArgumentException if the id or the address cannot be used
      * @throws IllegalStateException if this member is closed
      */
@@ -431,8 +451,9 @@ public final class EnsembleMember implements AutoCloseable {
     }
 
     /**
-     * Adds a member that serves sessions and never votes, and returns a future that completes when the ensemble has recorded this. Use observers for
-     * more instances than seven: they do not slow commits, and the loss of any number of them does not stop the ensemble.
+     * Adds a member that serves sessions and never votes, and returns a future that completes when the ensemble has
+     * recorded this. Use observers for more instances than seven: they do not slow commits, and the loss of any number
+     * of them does not stop the ensemble.
      *
      * <p>For the rest the same as {@link #addMemberAsync}. To let an observer vote, add it as a member.
      *
@@ -464,7 +485,8 @@ public final class EnsembleMember implements AutoCloseable {
     /**
      * Adds a member as {@link #addMemberAsync} does, and waits until it votes.
      *
-     * @param timeout how long at most. After that the ensemble may still add the member; remove it if you do not want that
+     * @param timeout how long at most. After that the ensemble may still add the member; remove it if you do not want
+     *     that
      * @throws IllegalArgumentException if the id or the address cannot be used
      * @throws IllegalStateException if the ensemble refuses the change, or this member is closed
      * @throws BackendUnavailableException if the member does not vote in time
@@ -478,8 +500,8 @@ public final class EnsembleMember implements AutoCloseable {
     }
 
     /**
-     * Removes a member from the ensemble while it serves, and returns a future that completes when the others have recorded this. The
-     * removed member does not serve any more: stop it. If it leads, another one takes over first.
+     * Removes a member from the ensemble while it serves, and returns a future that completes when the others have
+     * recorded this. The removed member does not serve any more: stop it. If it leads, another one takes over first.
      *
      * <p>The members change one at a time, see {@link #addMemberAsync}.
      *
@@ -510,15 +532,17 @@ public final class EnsembleMember implements AutoCloseable {
         return membership.known().leader();
     }
 
-    /** Returns the port that it listens on, which the system has chosen if the configuration says 0; 0 before the start. */
+    /**
+     * Returns the port that it listens on, which the system has chosen if the configuration says 0; 0 before the start.
+     */
     public int port() {
         return port;
     }
 
     /**
-     * Returns the address for ZooKeeper clients, as they take it: {@code 127.0.0.1:2181}. Empty unless {@link MemberOptions#zooKeeperPort()} or
-     * {@link MemberOptions#zooKeeperTlsAddress()} is set and the
-     * member is started.
+     * Returns the address for ZooKeeper clients, as they take it: {@code 127.0.0.1:2181}. Empty unless
+     * {@link MemberOptions#zooKeeperPort()} or {@link MemberOptions#zooKeeperTlsAddress()} is set and the member is
+     * started.
      */
     public Optional<String> zooKeeperAddress() {
         PortServer clients = zooKeeperPort;

@@ -19,7 +19,10 @@ public interface EnsembleMemberMXBean {
     /** Returns whether it runs, by the names of {@link MemberStatus.Condition}. */
     String getCondition();
 
-    /** Returns the part it plays: {@code LEADER}, {@code FOLLOWER}, {@code LOOKING} for a leader, or {@code UNREACHABLE} if it does not run. */
+    /**
+     * Returns the part it plays: {@code LEADER}, {@code FOLLOWER}, {@code LOOKING} for a leader, or {@code UNREACHABLE}
+     * if it does not run.
+     */
     String getRole();
 
     /** Returns the term of the leader it takes part in, 0 if none. */
@@ -52,7 +55,10 @@ public interface EnsembleMemberMXBean {
     /** Returns the ids of the members that it is connected to. */
     List<Integer> getConnected();
 
-    /** Returns, at the leader, how many records each connected member has not acknowledged yet, by its id; empty elsewhere. */
+    /**
+     * Returns, at the leader, how many records each connected member has not acknowledged yet, by its id; empty
+     * elsewhere.
+     */
     Map<Integer, Long> getBehind();
 
     /** Returns how many bytes wait to be sent to other members. */

@@ -156,8 +156,8 @@ public final class EnsembleOptions {
         }
 
         /**
-         * Sets the directory below which the members keep their data, each in a directory of its own. By default they keep it in memory
-         * only.
+         * Sets the directory below which the members keep their data, each in a directory of its own. By default they
+         * keep it in memory only.
          */
         public Builder directory(Path value) {
             this.directory = Optional.of(value);
@@ -165,24 +165,27 @@ public final class EnsembleOptions {
         }
 
         /**
-         * Sets the silence after which a follower gives up its leader; 50 ms to 30 s. The default is 200 ms in memory and 1 s with a
-         * directory, because disks are slower now and then. A member reports its disk as slow when it takes longer than this, and a
-         * leader steps down at three times as much.
+         * Sets the silence after which a follower gives up its leader; 50 ms to 30 s. The default is 200 ms in memory
+         * and 1 s with a directory, because disks are slower now and then. A member reports its disk as slow when it
+         * takes longer than this, and a leader steps down at three times as much.
          */
         public Builder electionTimeout(Duration value) {
             this.electionTimeout = Optional.of(value);
             return this;
         }
 
-        /** Sets how long opening and closing a session wait for an ensemble that does not serve; 1 ms to 1 day, 5 seconds by default. */
+        /**
+         * Sets how long opening and closing a session wait for an ensemble that does not serve; 1 ms to 1 day, 5
+         * seconds by default.
+         */
         public Builder connectionTimeout(Duration value) {
             this.connectionTimeout = value;
             return this;
         }
 
         /**
-         * Sets how long {@link EmbeddedEnsemble#start()} waits for a leader, and how long stopping waits for open files and threads; 1
-         * ms to 1 day, 30 seconds by default.
+         * Sets how long {@link EmbeddedEnsemble#start()} waits for a leader, and how long stopping waits for open files
+         * and threads; 1 ms to 1 day, 30 seconds by default.
          */
         public Builder startTimeout(Duration value) {
             this.startTimeout = value;
@@ -190,8 +193,8 @@ public final class EnsembleOptions {
         }
 
         /**
-         * Sets after how many records a member takes a snapshot, or nearly as many as there are nodes if that is more; positive. The
-         * default is 10,000 in memory and 50,000 with a directory.
+         * Sets after how many records a member takes a snapshot, or nearly as many as there are nodes if that is more;
+         * positive. The default is 10,000 in memory and 50,000 with a directory.
          */
         public Builder snapshotRecords(int value) {
             this.snapshotRecords = OptionalInt.of(value);
@@ -199,9 +202,9 @@ public final class EnsembleOptions {
         }
 
         /**
-         * Sets after how many bytes of records a member takes a snapshot at the latest, or half of what the nodes take if that is
-         * more; positive, 16 MiB by default. The log keeps up to twice as many, so that a follower that lags a little
-         * needs no snapshot.
+         * Sets after how many bytes of records a member takes a snapshot at the latest, or half of what the nodes take
+         * if that is more; positive, 16 MiB by default. The log keeps up to twice as many, so that a follower that lags
+         * a little needs no snapshot.
          */
         public Builder snapshotBytes(long value) {
             this.snapshotBytes = value;

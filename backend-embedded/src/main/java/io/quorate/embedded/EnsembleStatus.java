@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
-/** Publishes the status of an ensemble in one process, and decides when the ensemble has started: when a write would succeed. */
+/**
+ * Publishes the status of an ensemble in one process, and decides when the ensemble has started: when a write would
+ * succeed.
+ */
 final class EnsembleStatus extends Host.Supervisor {
 
     private final EnsembleOptions options;
@@ -79,7 +82,9 @@ final class EnsembleStatus extends Host.Supervisor {
         }
     }
 
-    /** The other members make up for a disk that fails. A wrong directory is a mistake that an operator must correct. */
+    /**
+     * The other members make up for a disk that fails. A wrong directory is a mistake that an operator must correct.
+     */
     private boolean preventsStart(Throwable failure, List<Member> running) {
         long halted =
                 running.stream().filter(member -> member.life() == Life.HALTED).count();

@@ -10,11 +10,11 @@ import io.quorate.embedded.member.MemberSettings;
 import io.quorate.embedded.member.MemberSlot;
 import io.quorate.embedded.member.RemovalDelays;
 import io.quorate.embedded.session.ClientSession;
+import io.quorate.embedded.session.ClosableEventLoop;
 import io.quorate.embedded.session.EmbeddedBackend;
 import io.quorate.embedded.session.Environment;
-import io.quorate.embedded.session.ClosableEventLoop;
-import io.quorate.embedded.session.FrontEnd;
 import io.quorate.embedded.session.EventLoopThreads;
+import io.quorate.embedded.session.FrontEnd;
 import io.quorate.embedded.session.Timers;
 import io.quorate.embedded.transport.Driving;
 import io.quorate.embedded.transport.Network;
@@ -49,8 +49,8 @@ import org.slf4j.Logger;
 /**
  * The members of an ensemble that live in this process, the sessions that they serve, and the loop that drives both.
  *
- * <p>An ensemble in one process is a host of all its members. A member that reaches the others over TCP is a host of one. The two differ in
- * their network and their {@link Supervisor}.
+ * <p>An ensemble in one process is a host of all its members. A member that reaches the others over TCP is a host of
+ * one. The two differ in their network and their {@link Supervisor}.
  *
  * <p>Constructing a host starts nothing. Safe for use by many threads.
  */
@@ -74,8 +74,8 @@ final class Host implements ServedEnsemble {
         abstract boolean onRound(List<Member> running);
 
         /**
-         * Updates the published status. Called on each tick, and when a member has started or ended. The list is empty when no member runs any
-         * more; the thread that closes the host may be the caller then.
+         * Updates the published status. Called on each tick, and when a member has started or ended. The list is empty
+         * when no member runs any more; the thread that closes the host may be the caller then.
          */
         abstract void update(List<Member> running);
 
@@ -145,7 +145,8 @@ final class Host implements ServedEnsemble {
         }
         this.ticker = environment.ticker();
         Timers timers = new Timers(ticker, loop::wakeBy);
-        this.loopThreads = new EventLoopThreads(timers, loop, Runtime.getRuntime().availableProcessors());
+        this.loopThreads =
+                new EventLoopThreads(timers, loop, Runtime.getRuntime().availableProcessors());
         this.eventLoops = environment.eventLoops(loopThreads);
         this.frontEnd = new FrontEnd(
                 () -> reachable,
@@ -192,13 +193,19 @@ final class Host implements ServedEnsemble {
         loop.start();
     }
 
-    /** Starts all members of this process. The caller does their first work, which is faster than to wait for the thread that drives them. */
+    /**
+     * Starts all members of this process. The caller does their first work, which is faster than to wait for the thread
+     * that drives them.
+     */
     void startMembers() {
         startMembers(System.nanoTime());
         loop.help();
     }
 
-    /** Starts all members of this process, and does not wait. The number of this life must be greater than that of any earlier one. */
+    /**
+     * Starts all members of this process, and does not wait. The number of this life must be greater than that of any
+     * earlier one.
+     */
     void startMembers(long life) {
         frontEnd.submit(() -> slots.forEach(slot -> start(slot, life)));
     }
@@ -243,7 +250,8 @@ final class Host implements ServedEnsemble {
      * Waits until the supervisor reports that the host has started. The caller closes the host if this fails.
      *
      * @param overdue explains why the start takes too long
-     * @throws QuorateException if the host cannot start or does not start in time, or the thread is interrupted; it still is then
+     * @throws QuorateException if the host cannot start or does not start in time, or the thread is interrupted; it
+     *     still is then
      */
     void awaitStarted(Supplier<String> overdue) {
         try {
@@ -325,7 +333,9 @@ final class Host implements ServedEnsemble {
         frontEnd.submit(task);
     }
 
-    /** Runs a task on the loop and returns its result. An interrupt does not end the wait, and is kept for the caller. */
+    /**
+     * Runs a task on the loop and returns its result. An interrupt does not end the wait, and is kept for the caller.
+     */
     <T> T onLoop(Supplier<T> task) {
         CompletableFuture<T> result = new CompletableFuture<>();
         frontEnd.submit(() -> {
@@ -419,7 +429,10 @@ final class Host implements ServedEnsemble {
         return slots.get(id - 1);
     }
 
-    /** Starts a member that is to be added to an ensemble in this process. It may be the next one, or one that was removed. */
+    /**
+     * Starts a member that is to be added to an ensemble in this process. It may be the next one, or one that was
+     * removed.
+     */
     void open(int id) {
         run(() -> {
             if (id == slots.size() + 1) {
@@ -534,12 +547,12 @@ final class Host implements ServedEnsemble {
     }
 
     /**
-     * Closes all clients, ends the members, waits for all threads, and releases the directory. An interrupt does not end the wait, and is kept
-     * for the caller.
+     * Closes all clients, ends the members, waits for all threads, and releases the directory. An interrupt does not
+     * end the wait, and is kept for the caller.
      *
      * @param how stops a member, or kills it
-     * @param closeNetwork closes the network; idempotent. It runs when the members have ended and before the directory is released,
-     *     because the next owner of the directory needs the port, too
+     * @param closeNetwork closes the network; idempotent. It runs when the members have ended and before the directory
+     *     is released, because the next owner of the directory needs the port, too
      */
     void close(Consumer<Member> how, Runnable closeNetwork) {
         boolean interrupted = Thread.interrupted();

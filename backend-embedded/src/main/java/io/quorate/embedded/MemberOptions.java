@@ -19,8 +19,8 @@ import java.util.regex.Pattern;
 /**
  * The configuration of one member of an ensemble in several processes.
  *
- * <p>All members have the same cluster, members and kind of security. Each has its own id, directory and perhaps its own address to
- * bind.
+ * <p>All members have the same cluster, members and kind of security. Each has its own id, directory and perhaps its
+ * own address to bind.
  *
  * <p>Immutable; made by a {@linkplain #builder builder}.
  */
@@ -91,7 +91,10 @@ public final class MemberOptions {
         }
     }
 
-    /** Returns a builder with the defaults: bound to the member's own address, without the permission to begin a new cluster. */
+    /**
+     * Returns a builder with the defaults: bound to the member's own address, without the permission to begin a new
+     * cluster.
+     */
     public static Builder builder(
             String cluster, int id, Map<Integer, String> members, Path directory, MemberSecurity security) {
         return new Builder(cluster, id, members, directory, security, EnsembleOptions.builder(members.size()));
@@ -216,7 +219,8 @@ public final class MemberOptions {
     }
 
     /**
-     * Reads a configuration from a file of properties. Its keys are those of the operations page; an unknown one is refused.
+     * Reads a configuration from a file of properties. Its keys are those of the operations page; an unknown one is
+     * refused.
      *
      * @throws IllegalArgumentException naming the file, the key, and what is wrong with it
      * @throws IOException if a file cannot be read
@@ -279,8 +283,8 @@ public final class MemberOptions {
         }
 
         /**
-         * Sets the name of the cluster: 1 to 64 letters, digits, dots, dashes or underscores. No two clusters that can reach each other
-         * may have the same name.
+         * Sets the name of the cluster: 1 to 64 letters, digits, dots, dashes or underscores. No two clusters that can
+         * reach each other may have the same name.
          */
         public Builder cluster(String value) {
             this.cluster = value;
@@ -294,8 +298,8 @@ public final class MemberOptions {
         }
 
         /**
-         * Sets the address of each member by its id, {@code host:port} or {@code [IPv6]:port}. The ids are 1 to 63. A new cluster needs the ids 1, 2, … up to 7 without a gap. Each
-         * attempt to connect looks up a DNS name again.
+         * Sets the address of each member by its id, {@code host:port} or {@code [IPv6]:port}. The ids are 1 to 63. A
+         * new cluster needs the ids 1, 2, … up to 7 without a gap. Each attempt to connect looks up a DNS name again.
          */
         public Builder members(Map<Integer, String> value) {
             this.members = value;
@@ -315,10 +319,10 @@ public final class MemberOptions {
         }
 
         /**
-         * Sets whether this member may begin a new cluster together with all others if the directories of all of them are empty.
-         * Otherwise an empty directory means that the member has lost its data and copies everything from the others.
-         * Turn this off after the first start: once the ensemble has voters that {@link #members} does not name, the member
-         * could begin a second cluster, and raises an alert.
+         * Sets whether this member may begin a new cluster together with all others if the directories of all of them
+         * are empty. Otherwise an empty directory means that the member has lost its data and copies everything from
+         * the others. Turn this off after the first start: once the ensemble has voters that {@link #members} does not
+         * name, the member could begin a second cluster, and raises an alert.
          */
         public Builder bootstrap(boolean value) {
             this.bootstrap = value;
@@ -332,8 +336,8 @@ public final class MemberOptions {
         }
 
         /**
-         * Sets whether a {@linkplain MemberSecurity.SharedKey shared key} may protect addresses that are not loopback. Everyone on the
-         * network path can then read and change what members send.
+         * Sets whether a {@linkplain MemberSecurity.SharedKey shared key} may protect addresses that are not loopback.
+         * Everyone on the network path can then read and change what members send.
          */
         public Builder allowInsecureNetwork(boolean value) {
             this.allowInsecureNetwork = value;
@@ -341,8 +345,9 @@ public final class MemberOptions {
         }
 
         /**
-         * Has the member listen for unmodified ZooKeeper clients, on the loopback interface, at a port number or at any that is free if it is 0. By
-         * default it does not. A client names the ports of all members that it can reach, and keeps its session when one of them fails.
+         * Has the member listen for unmodified ZooKeeper clients, on the loopback interface, at a port number or at any
+         * that is free if it is 0. By default it does not. A client names the ports of all members that it can reach,
+         * and keeps its session when one of them fails.
          */
         public Builder zooKeeperPort(int value) {
             this.zooKeeperPort = OptionalInt.of(value);
@@ -350,8 +355,9 @@ public final class MemberOptions {
         }
 
         /**
-         * Has the member listen for ZooKeeper clients that use TLS, on an address that other machines may reach, such as {@code 0.0.0.0:2281}. It needs
-         * {@link MemberSecurity.MutualTls}: the member shows its own certificate, and a client has to show one of the same authorities.
+         * Has the member listen for ZooKeeper clients that use TLS, on an address that other machines may reach, such
+         * as {@code 0.0.0.0:2281}. It needs {@link MemberSecurity.MutualTls}: the member shows its own certificate, and
+         * a client has to show one of the same authorities.
          */
         public Builder zooKeeperTlsAddress(String value) {
             this.zooKeeperTlsAddress = Optional.of(value);
@@ -370,15 +376,18 @@ public final class MemberOptions {
             return this;
         }
 
-        /** Sets how long opening and closing a session wait for an ensemble that does not serve; 1 ms to 1 day, 5 seconds by default. */
+        /**
+         * Sets how long opening and closing a session wait for an ensemble that does not serve; 1 ms to 1 day, 5
+         * seconds by default.
+         */
         public Builder connectionTimeout(Duration value) {
             common.connectionTimeout(value);
             return this;
         }
 
         /**
-         * Sets how long {@link EnsembleMember#start()} waits for the recovery of the directory, and how long stopping waits for open
-         * files and threads; 1 ms to 1 day, 30 seconds by default.
+         * Sets how long {@link EnsembleMember#start()} waits for the recovery of the directory, and how long stopping
+         * waits for open files and threads; 1 ms to 1 day, 30 seconds by default.
          */
         public Builder startTimeout(Duration value) {
             common.startTimeout(value);
@@ -386,8 +395,8 @@ public final class MemberOptions {
         }
 
         /**
-         * Sets after how many records the member takes a snapshot, or nearly as many as there are nodes if that is more; positive,
-         * 50,000 by default.
+         * Sets after how many records the member takes a snapshot, or nearly as many as there are nodes if that is
+         * more; positive, 50,000 by default.
          */
         public Builder snapshotRecords(int value) {
             common.snapshotRecords(value);
@@ -395,8 +404,8 @@ public final class MemberOptions {
         }
 
         /**
-         * Sets after how many bytes of records the member takes a snapshot at the latest, or half of what the nodes take if that
-         * is more; positive, 16 MiB by default. A restart replays about as many.
+         * Sets after how many bytes of records the member takes a snapshot at the latest, or half of what the nodes
+         * take if that is more; positive, 16 MiB by default. A restart replays about as many.
          */
         public Builder snapshotBytes(long value) {
             common.snapshotBytes(value);

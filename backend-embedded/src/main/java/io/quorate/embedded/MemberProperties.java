@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the configuration of a member from a properties file. Paths are relative to the directory of that file. Each refusal names the
- * file, the key, the valid values, and the value unless it is a secret.
+ * Reads the configuration of a member from a properties file. Paths are relative to the directory of that file. Each
+ * refusal names the file, the key, the valid values, and the value unless it is a secret.
  */
 final class MemberProperties {
 
@@ -176,7 +176,10 @@ final class MemberProperties {
         }
     }
 
-    /** Builds the configuration. Only checks across several properties can still fail, and their message names the values. */
+    /**
+     * Builds the configuration. Only checks across several properties can still fail, and their message names the
+     * values.
+     */
     private MemberOptions build(MemberOptions.Builder options) {
         try {
             return options.build();

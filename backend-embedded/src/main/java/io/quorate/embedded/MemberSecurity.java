@@ -10,8 +10,8 @@ import java.util.Objects;
 public sealed interface MemberSecurity {
 
     /**
-     * A secret that all members know. Each end of a connection proves to the other that it knows it, and does not send it; what
-     * follows is neither encrypted nor signed. So it is for one machine, and for development.
+     * A secret that all members know. Each end of a connection proves to the other that it knows it, and does not send
+     * it; what follows is neither encrypted nor signed. So it is for one machine, and for development.
      *
      * @param secret 32 bytes or more, drawn at random
      */
@@ -33,15 +33,15 @@ public sealed interface MemberSecurity {
     }
 
     /**
-     * Mutual TLS, version 1.3 or 1.2: everything is encrypted, both ends show a certificate, and a certificate stands for the
-     * member that it is mapped to and for no other. The files are PEM; they are read again when they have changed, so that certificates can
-     * be replaced while the member runs.
+     * Mutual TLS, version 1.3 or 1.2: everything is encrypted, both ends show a certificate, and a certificate stands
+     * for the member that it is mapped to and for no other. The files are PEM; they are read again when they have
+     * changed, so that certificates can be replaced while the member runs.
      *
      * @param certificate the certificate of this member, and behind it those that lead to a trusted one
      * @param privateKey its private key, PKCS#8, unencrypted, readable by its owner only
      * @param trusted the certificates of the authorities that sign members' certificates, one or more
-     * @param principals for each member, this one included, what its certificate must say: a DNS name of its subject alternative names, or
-     *     its whole subject as in RFC 2253, such as {@code CN=member-1,O=Example}
+     * @param principals for each member, this one included, what its certificate must say: a DNS name of its subject
+     *     alternative names, or its whole subject as in RFC 2253, such as {@code CN=member-1,O=Example}
      */
     record MutualTls(Path certificate, Path privateKey, Path trusted, Map<Integer, String> principals)
             implements MemberSecurity {

@@ -4,8 +4,8 @@ import io.quorate.embedded.member.DiskFigures;
 import io.quorate.embedded.member.Life;
 import io.quorate.embedded.member.Member;
 import io.quorate.embedded.zab.RoleName;
-import io.quorate.spi.BackendView;
 import io.quorate.internal.Printable;
+import io.quorate.spi.BackendView;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -23,9 +23,10 @@ import java.util.OptionalLong;
  * @param sessions how many sessions are connected to it
  * @param state how much it keeps, and how much it may keep
  * @param disk how fast its disk is; empty if it keeps its data in memory, or does not run
- * @param alert what an operator should do something about, although the member runs: damaged files, lost data, a disk that is nearly full or
- *     slow, entries that nearly fill the heap, a certificate that expires, a member that is refused because of its configuration. An alert
- *     ends with its cause, except that of damaged files, which lasts until the member is restarted
+ * @param alert what an operator should do something about, although the member runs: damaged files, lost data, a disk
+ *     that is nearly full or slow, entries that nearly fill the heap, a certificate that expires, a member that is
+ *     refused because of its configuration. An alert ends with its cause, except that of damaged files, which lasts
+ *     until the member is restarted
  * @param failure why it failed, if it did
  */
 public record MemberStatus(
@@ -158,8 +159,8 @@ public record MemberStatus(
     /**
      * How fast a member's disk has made records durable since the member started.
      *
-     * <p>A force is slow if it takes longer than the {@linkplain EnsembleOptions#electionTimeout() election timeout}. A leader whose
-     * disk takes three times as long steps down.
+     * <p>A force is slow if it takes longer than the {@linkplain EnsembleOptions#electionTimeout() election timeout}. A
+     * leader whose disk takes three times as long steps down.
      *
      * @param forces how often records were made durable; one force (fsync) serves all that wait for it
      * @param slowForces how many of them were slow

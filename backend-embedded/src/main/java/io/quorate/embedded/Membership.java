@@ -7,8 +7,8 @@ import io.quorate.embedded.transport.Standing;
 import io.quorate.embedded.transport.TcpNetwork;
 import io.quorate.embedded.zab.MemberList;
 import io.quorate.embedded.zab.ZabConfig;
-import io.quorate.spi.BackendView;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.spi.BackendView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,8 +23,8 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
- * The part of one member in an ensemble of several processes: whether it may begin a new cluster, whether it serves, and what it knows of
- * the others.
+ * The part of one member in an ensemble of several processes: whether it may begin a new cluster, whether it serves,
+ * and what it knows of the others.
  */
 final class Membership extends Host.Supervisor {
 
@@ -60,7 +60,10 @@ final class Membership extends Host.Supervisor {
     private List<String> mistakes = List.of();
     private long refusedAsTwin;
 
-    /** Whether an empty directory is the beginning of this member, and not the loss of its data. The others may know better than the configuration. */
+    /**
+     * Whether an empty directory is the beginning of this member, and not the loss of its data. The others may know
+     * better than the configuration.
+     */
     volatile boolean beginsAsNew;
 
     /** The answer to other members, which ask for it before they begin. */
@@ -209,8 +212,8 @@ final class Membership extends Host.Supervisor {
     }
 
     /**
-     * A member that has been started but has no record has nothing to lose, unless it has lost it: so those that begin a cluster together may
-     * begin one after another.
+     * A member that has been started but has no record has nothing to lose, unless it has lost it: so those that begin
+     * a cluster together may begin one after another.
      */
     private Standing standingOf(Member member) {
         if (member.life() == Life.RECOVERING) {
@@ -231,7 +234,10 @@ final class Membership extends Host.Supervisor {
         }
     }
 
-    /** Without a quorum members wait for each other for ever; so do those that all have empty directories, none of which may begin a cluster. */
+    /**
+     * Without a quorum members wait for each other for ever; so do those that all have empty directories, none of which
+     * may begin a cluster.
+     */
     private void waitForLeader(Member member) {
         boolean inVain = member.life() == Life.RUNNING && member.leader() == 0;
         ticksInVain = inVain ? ticksInVain + 1 : 0;
@@ -254,7 +260,10 @@ final class Membership extends Host.Supervisor {
         return member.mayVote() || member.logEnd() > 0;
     }
 
-    /** Returns the members. Without a leader, the member has not applied its log, which may have a later list than its state. */
+    /**
+     * Returns the members. Without a leader, the member has not applied its log, which may have a later list than its
+     * state.
+     */
     private MemberList membersOf(Member member) {
         MemberList applied = member.state().roster().members();
         MemberList list = member.isServing() ? applied : addresses.latest();

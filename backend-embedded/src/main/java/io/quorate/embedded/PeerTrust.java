@@ -39,8 +39,8 @@ final class PeerTrust {
     /**
      * Checks that the network may be used, and reads the certificates.
      *
-     * @throws IllegalArgumentException if other machines can reach the member, and neither mutual TLS protects it nor the configuration
-     *     accepts this
+     * @throws IllegalArgumentException if other machines can reach the member, and neither mutual TLS protects it nor
+     *     the configuration accepts this
      * @throws BackendUnavailableException naming the file that cannot be used
      */
     void open() {
@@ -79,8 +79,8 @@ final class PeerTrust {
     /**
      * Checks that a new member may use an address.
      *
-     * @throws IllegalArgumentException if other machines can reach it, and neither mutual TLS protects the members nor the configuration
-     *     accepts this
+     * @throws IllegalArgumentException if other machines can reach it, and neither mutual TLS protects the members nor
+     *     the configuration accepts this
      */
     void check(PeerAddress address) {
         if (security.key() != null && !config.allowInsecureNetwork() && !isLoopback(address)) {
@@ -90,8 +90,9 @@ final class PeerTrust {
     }
 
     /**
-     * Returns the name in the certificate of a member: that of this configuration, or one that an operator has given earlier, or else
-     * the host of its address. The others may have configurations without this member. Empty without certificates.
+     * Returns the name in the certificate of a member: that of this configuration, or one that an operator has given
+     * earlier, or else the host of its address. The others may have configurations without this member. Empty without
+     * certificates.
      */
     String identityOf(int member, PeerAddress address, MemberList.Entry recorded) {
         if (!(config.security() instanceof MemberSecurity.MutualTls tls)) {

@@ -4,9 +4,9 @@ import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.embedded.session.Environment;
+import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
-import io.quorate.internal.EscapingLogger;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.Logger;
 import org.slf4j.helpers.NOPLogger;
@@ -14,8 +14,8 @@ import org.slf4j.helpers.NOPLogger;
 /**
  * Runs one failover in memory while a member starts, and logs nothing about it.
  *
- * <p>A member leads for the first time after another one has failed, while all callers wait. Without this, that wait and the first commit
- * of a client would include the loading of classes.
+ * <p>A member leads for the first time after another one has failed, while all callers wait. Without this, that wait
+ * and the first commit of a client would include the loading of classes.
  */
 final class Rehearsal {
 

@@ -19,8 +19,9 @@ import java.util.TreeSet;
 /**
  * Changes the members of a running ensemble from another process, such as a script.
  *
- * <p>It connects like a member, with the configuration of one. It asks that member first, and then the others. Each call opens a connection and
- * closes it. If the configuration has the identity of the member that is added, the ensemble records that. Safe for use by many threads.
+ * <p>It connects like a member, with the configuration of one. It asks that member first, and then the others. Each
+ * call opens a connection and closes it. If the configuration has the identity of the member that is added, the
+ * ensemble records that. Safe for use by many threads.
  */
 public final class RemoteMember {
 
@@ -30,7 +31,10 @@ public final class RemoteMember {
         this.config = config;
     }
 
-    /** Returns a remote control of the ensemble to which a member with this configuration belongs. Nothing is opened before the first call. */
+    /**
+     * Returns a remote control of the ensemble to which a member with this configuration belongs. Nothing is opened
+     * before the first call.
+     */
     public static RemoteMember of(MemberOptions config) {
         return new RemoteMember(config);
     }

@@ -11,7 +11,10 @@ final class Requester {
 
     private Requester() {}
 
-    /** Returns the calling method and its thread. The name of a thread that serves remote JMX contains the client's address. */
+    /**
+     * Returns the calling method and its thread. The name of a thread that serves remote JMX contains the client's
+     * address.
+     */
     static String ofThisThread() {
         List<StackTraceElement> callers = List.of(Thread.currentThread().getStackTrace());
         boolean overJmx =

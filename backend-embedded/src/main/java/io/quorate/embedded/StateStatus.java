@@ -7,7 +7,8 @@ import io.quorate.embedded.member.Member;
  *
  * @param entries the number of entries, with those that recipes create
  * @param bytes the heap that the entries take, estimated
- * @param limitBytes the heap that they may take, which depends on the smallest heap of all members; writes that need more are refused
+ * @param limitBytes the heap that they may take, which depends on the smallest heap of all members; writes that need
+ *     more are refused
  */
 public record StateStatus(long entries, long bytes, long limitBytes) {
 

@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Lets unmodified ZooKeeper clients use an {@link EmbeddedEnsemble}: Curator, ZooKeeper's own clients, {@code zkCli}, and those of other
- * languages.
+ * Lets unmodified ZooKeeper clients use an {@link EmbeddedEnsemble}: Curator, ZooKeeper's own clients, {@code zkCli},
+ * and those of other languages.
  *
  * <pre>{@code
  * try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.inMemory(3).start();
@@ -20,9 +20,9 @@ import java.util.stream.Collectors;
  * }
  * }</pre>
  *
- * <p>The port listens on the loopback interface only. Each member has a port number of its own, which it keeps when it is stopped and started
- * again. Access lists bind the clients of the port, but not the other clients of this ensemble. {@link ZooKeeperPortOptions}
- * can confine the clients of the port to a part of the tree.
+ * <p>The port listens on the loopback interface only. Each member has a port number of its own, which it keeps when it
+ * is stopped and started again. Access lists bind the clients of the port, but not the other clients of this ensemble.
+ * {@link ZooKeeperPortOptions} can confine the clients of the port to a part of the tree.
  */
 public final class ZooKeeperPort implements AutoCloseable {
 
@@ -39,7 +39,9 @@ public final class ZooKeeperPort implements AutoCloseable {
         this.onClose = onClose;
     }
 
-    /** Returns the addresses of all members, as ZooKeeper's clients take them: {@code 127.0.0.1:40001,127.0.0.1:40002}. */
+    /**
+     * Returns the addresses of all members, as ZooKeeper's clients take them: {@code 127.0.0.1:40001,127.0.0.1:40002}.
+     */
     public String connectString() {
         return connectString(server.addresses());
     }
@@ -81,7 +83,8 @@ public final class ZooKeeperPort implements AutoCloseable {
     }
 
     /**
-     * Ends a session as if its client had been silent for too long, and does not wait. Does nothing if no ZooKeeper client has this session.
+     * Ends a session as if its client had been silent for too long, and does not wait. Does nothing if no ZooKeeper
+     * client has this session.
      *
      * @param session the id, as the client knows it
      */
@@ -98,7 +101,9 @@ public final class ZooKeeperPort implements AutoCloseable {
         server.cut(session);
     }
 
-    /** Closes the connections of all clients and stops listening. Their sessions live on until they expire. Idempotent. */
+    /**
+     * Closes the connections of all clients and stops listening. Their sessions live on until they expire. Idempotent.
+     */
     @Override
     public void close() {
         server.close();

@@ -196,9 +196,9 @@ public final class ZooKeeperPortOptions {
         }
 
         /**
-         * Sets the subjects of the certificates whose clients may use the whole tree, such as {@code CN=shop,O=Example}.
-         * These clients can share recipes with those in the members' processes. Access lists still bind them. By default
-         * there are none.
+         * Sets the subjects of the certificates whose clients may use the whole tree, such as
+         * {@code CN=shop,O=Example}. These clients can share recipes with those in the members' processes. Access lists
+         * still bind them. By default there are none.
          */
         public Builder trustedSubjects(Collection<String> value) {
             this.trustedSubjects = Set.copyOf(value);
@@ -225,9 +225,9 @@ public final class ZooKeeperPortOptions {
         }
 
         /**
-         * Sets how long a container stays after it has lost its last child; 0 to 1 day, 1.5 seconds by default. The leader
-         * removes it within twice this time. The delay also holds for the empty queues of recipes. The value of the
-         * member that leads counts, so give all members the same.
+         * Sets how long a container stays after it has lost its last child; 0 to 1 day, 1.5 seconds by default. The
+         * leader removes it within twice this time. The delay also holds for the empty queues of recipes. The value of
+         * the member that leads counts, so give all members the same.
          */
         public Builder containerRemovalDelay(Duration value) {
             this.containerRemovalDelay = value;
@@ -235,8 +235,8 @@ public final class ZooKeeperPortOptions {
         }
 
         /**
-         * Sets how long a node stays after its time to live has passed; 0 to 1 day, 0 by default. The value of the member
-         * that leads counts, so give all members the same.
+         * Sets how long a node stays after its time to live has passed; 0 to 1 day, 0 by default. The value of the
+         * member that leads counts, so give all members the same.
          */
         public Builder ttlRemovalDelay(Duration value) {
             this.ttlRemovalDelay = value;
@@ -244,9 +244,9 @@ public final class ZooKeeperPortOptions {
         }
 
         /**
-         * Sets how long a container that never had a child stays after its last change, as ZooKeeper's {@code
-         * znode.container.maxNeverUsedIntervalMs} does; 0 to 1 day. With 0, the default, such a container stays until
-         * a client deletes it. The value of the member that leads counts, so give all members the same.
+         * Sets how long a container that never had a child stays after its last change, as ZooKeeper's
+         * {@code znode.container.maxNeverUsedIntervalMs} does; 0 to 1 day. With 0, the default, such a container stays
+         * until a client deletes it. The value of the member that leads counts, so give all members the same.
          */
         public Builder unusedContainerLifetime(Duration value) {
             this.unusedContainerLifetime = value;

@@ -1,6 +1,4 @@
-/**
- * The embedded backend: a quorum that lives inside the processes it serves.
- */
+/** The embedded backend: a quorum that lives inside the processes it serves. */
 @NullMarked
 package io.quorate.embedded;
 

@@ -9,7 +9,10 @@ import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** Callers that give their reads up while no member serves, and try again, do not use up what a session may have in flight. */
+/**
+ * Callers that give their reads up while no member serves, and try again, do not use up what a session may have in
+ * flight.
+ */
 class AbandonedReadsTest {
 
     private static final Key KEY = Key.of("/a");

@@ -12,8 +12,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Each alert about a member's disk and data begins with its cause and ends with it. {@link HeapLimitTest}, {@link TlsMembersTest} and {@link
- * EnsembleMemberTest} do the same for the heap, for certificates and for connections; the simulation expects no alert once all faults are over.
+ * Each alert about a member's disk and data begins with its cause and ends with it. {@link HeapLimitTest},
+ * {@link TlsMembersTest} and {@link EnsembleMemberTest} do the same for the heap, for certificates and for connections;
+ * the simulation expects no alert once all faults are over.
  */
 class AlertTest {
 

@@ -3,8 +3,8 @@ package io.quorate.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
-import io.quorate.lock.DistributedLock;
 import io.quorate.lease.LockLease;
+import io.quorate.lock.DistributedLock;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -17,7 +17,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Clients of one process get a lock in the order in which they asked for it, although each of them could also take it again at once. */
+/**
+ * Clients of one process get a lock in the order in which they asked for it, although each of them could also take it
+ * again at once.
+ */
 @Timeout(60)
 final class CompetingClientsTest {
 

@@ -186,7 +186,10 @@ final class DiskFaultTest {
         return !isWritten(ensemble, "a", "refused?");
     }
 
-    /** A write that is taken before the member has noticed that its disk is full waits for room, and whatever is behind it. */
+    /**
+     * A write that is taken before the member has noticed that its disk is full waits for room, and whatever is behind
+     * it.
+     */
     private static boolean isRefused(Session session) {
         CompletableFuture<CommitResult> write = session.commit(
                 Commit.builder().create(Key.of("/refused"), Bytes.utf8("x")).build());

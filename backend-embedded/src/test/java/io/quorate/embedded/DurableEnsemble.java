@@ -77,7 +77,9 @@ final class DurableEnsemble implements AutoCloseable {
         return new DurableEnsemble(directory, members, SMALL, records, QUICK);
     }
 
-    /** An ensemble whose members take long to lose patience with each other and with their disks, and is not started. */
+    /**
+     * An ensemble whose members take long to lose patience with each other and with their disks, and is not started.
+     */
     static DurableEnsemble patient(Path directory, int members) {
         return new DurableEnsemble(directory, members, LogLimits.DEFAULT, 1_000_000, Duration.ofSeconds(20));
     }
@@ -285,7 +287,10 @@ final class DurableEnsemble implements AutoCloseable {
         return digest[0];
     }
 
-    /** Waits until all members have the same state, and returns what it holds: without the index, which a new leader raises. */
+    /**
+     * Waits until all members have the same state, and returns what it holds: without the index, which a new leader
+     * raises.
+     */
     String commonState() {
         commonDigest();
         return ensemble.host().onLoop(() -> {

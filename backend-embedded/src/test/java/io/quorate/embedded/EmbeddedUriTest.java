@@ -97,7 +97,10 @@ final class EmbeddedUriTest {
                 .hasMessageContaining("the form is embedded:[/directory][?members=N]");
     }
 
-    /** Puts the parts of URIs together at random: what is accepted names exactly the directory and the members of its text. */
+    /**
+     * Puts the parts of URIs together at random: what is accepted names exactly the directory and the members of its
+     * text.
+     */
     @Test
     void acceptedUriMeansExactlyWhatItsPartsSay() {
         String[] parts = {

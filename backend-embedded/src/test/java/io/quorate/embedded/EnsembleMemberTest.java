@@ -190,8 +190,8 @@ class EnsembleMemberTest {
     }
 
     /**
-     * Members 2 and 3, the latter on a new machine, have acknowledged what member 1 and the old disk of member 3 do not know. These
-     * two are a quorum of three, and must not become one.
+     * Members 2 and 3, the latter on a new machine, have acknowledged what member 1 and the old disk of member 3 do not
+     * know. These two are a quorum of three, and must not become one.
      */
     @Test
     void oldDiskOfAReplacedMachineMakesNoQuorumAndIsToldWhy() throws Exception {
@@ -248,7 +248,10 @@ class EnsembleMemberTest {
         }
     }
 
-    /** Gives one member another configuration than the others, until its status says what is wrong; then the right one again. */
+    /**
+     * Gives one member another configuration than the others, until its status says what is wrong; then the right one
+     * again.
+     */
     private void assertToldOfMistake(UnaryOperator<MemberOptions> mistake, String what) throws Exception {
         try (MemberTrio trio = new MemberTrio(directory.resolve(what.replace(' ', '-')), 3).begin()) {
             trio.stop(3);
@@ -418,7 +421,10 @@ class EnsembleMemberTest {
         }
     }
 
-    /** Two members that are started on each other's directories would find both of them empty, and begin a second history. */
+    /**
+     * Two members that are started on each other's directories would find both of them empty, and begin a second
+     * history.
+     */
     @Test
     void directoryOfAnotherMemberIsRefused() throws Exception {
         try (MemberTrio trio = new MemberTrio(directory, 3).begin()) {
@@ -467,7 +473,10 @@ class EnsembleMemberTest {
         }
     }
 
-    /** Its sessions cannot be closed, and nobody is left to come for it: waiting would be of no use, however long it may be waited for one. */
+    /**
+     * Its sessions cannot be closed, and nobody is left to come for it: waiting would be of no use, however long it may
+     * be waited for one.
+     */
     @Test
     @Timeout(120)
     void memberWithoutAQuorumStopsThoughItsSessionsAreOpenAndOthersAreBeingOpened() throws Exception {

@@ -23,7 +23,9 @@ import org.slf4j.event.SubstituteLoggingEvent;
 import org.slf4j.helpers.MessageFormatter;
 import org.slf4j.helpers.SubstituteLogger;
 
-/** Mistakes with addresses and configurations are refused, or an operator can undo them. None begins a second cluster. */
+/**
+ * Mistakes with addresses and configurations are refused, or an operator can undo them. None begins a second cluster.
+ */
 @Timeout(180)
 class MemberRepairTest {
 

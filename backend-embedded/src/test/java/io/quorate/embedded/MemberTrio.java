@@ -82,7 +82,10 @@ final class MemberTrio implements AutoCloseable {
         await().atMost(LIMIT).until(() -> running.values().stream().allMatch(MemberTrio::votes));
     }
 
-    /** One that came when the others had begun without it cannot know that it never was a part of them, and votes a moment later. */
+    /**
+     * One that came when the others had begun without it cannot know that it never was a part of them, and votes a
+     * moment later.
+     */
     private static boolean votes(EnsembleMember member) {
         return member.status()
                 .alert()

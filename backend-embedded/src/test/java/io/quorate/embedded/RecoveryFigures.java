@@ -16,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Prints how long an ensemble takes from the start until it takes writes, with a million nodes of 100 bytes in its snapshot
- * and a log behind that.
+ * Prints how long an ensemble takes from the start until it takes writes, with a million nodes of 100 bytes in its
+ * snapshot and a log behind that.
  *
  * <p>Arguments: an empty directory, and the number of members (1 if absent). Needs 2 GiB of heap for each member.
  */

@@ -126,7 +126,10 @@ class ServiceFiguresTest {
         assertThat(answers.values()).filteredOn(count -> count <= mean * 3 / 4).hasSizeLessThan(threads);
     }
 
-    /** Makes calls. After a quarter of them, some instances are killed. Returns how many calls each instance has answered. */
+    /**
+     * Makes calls. After a quarter of them, some instances are killed. Returns how many calls each instance has
+     * answered.
+     */
     private Map<Endpoint, Integer> callAll(int calls, Map<Endpoint, Long> firstFailures) throws Exception {
         Map<Endpoint, Integer> answers = new HashMap<>();
         for (int i = 0; i < calls; i++) {

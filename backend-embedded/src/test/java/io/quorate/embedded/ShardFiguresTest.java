@@ -84,7 +84,10 @@ class ShardFiguresTest {
                 .until(condition::getAsBoolean);
     }
 
-    /** Waits until each member serves its share of all shards, and returns how many bodies have begun since the last call. */
+    /**
+     * Waits until each member serves its share of all shards, and returns how many bodies have begun since the last
+     * call.
+     */
     private int settled(List<ShardOwner> owners, int shards) {
         int fewest = shards / owners.size();
         await(

@@ -96,7 +96,10 @@ class SlowFollowerTest {
         return member.backend().open(SessionOptions.builder("test").build()).get(60, TimeUnit.SECONDS);
     }
 
-    /** Writes until a leader has given a follower up; returns the most that has waited to be sent, and leaves the last value. */
+    /**
+     * Writes until a leader has given a follower up; returns the most that has waited to be sent, and leaves the last
+     * value.
+     */
     private long writeUntilGivenUp(Session session, int leader, int slow) throws Exception {
         ArrayDeque<CompletableFuture<CommitResult>> inFlight = new ArrayDeque<>();
         long most = 0;

@@ -11,7 +11,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The contract of refusals on one member whose small heap gives it 2 MiB of entries, 128 sessions and 4,096 watches. */
+/**
+ * The contract of refusals on one member whose small heap gives it 2 MiB of entries, 128 sessions and 4,096 watches.
+ */
 @ParameterizedClass
 @EnumSource(FilledLimit.class)
 final class SmallHeapRefusalContractTest extends RefusalContract {

@@ -505,7 +505,9 @@ class TlsMembersTest {
         }
     }
 
-    /** The clock of a member, which only its own decisions depend on: Java checks certificates by that of the machine. */
+    /**
+     * The clock of a member, which only its own decisions depend on: Java checks certificates by that of the machine.
+     */
     private static final class ShiftedClock implements Environment {
         private volatile long shiftMillis;
 

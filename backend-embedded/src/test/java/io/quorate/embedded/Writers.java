@@ -29,8 +29,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients that write without a pause, each a key of its own, one commit after the other. A commit expects the revision of the
- * one before, so that one which was lost, or happened twice, makes the next one fail; now and then a key is read instead.
+ * Clients that write without a pause, each a key of its own, one commit after the other. A commit expects the revision
+ * of the one before, so that one which was lost, or happened twice, makes the next one fail; now and then a key is read
+ * instead.
  */
 final class Writers {
 

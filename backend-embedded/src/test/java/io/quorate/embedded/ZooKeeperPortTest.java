@@ -340,7 +340,10 @@ final class ZooKeeperPortTest {
                 .write(ByteBuffer.allocate(12).putInt(8).putInt(-2).putInt(11).array());
     }
 
-    /** The replies are far larger than the allowance of a connection, so most reads wait while later writes have arrived. */
+    /**
+     * The replies are far larger than the allowance of a connection, so most reads wait while later writes have
+     * arrived.
+     */
     @Test
     void pipelinedReadDoesNotShowALaterWrite() throws Exception {
         createLargeNode();

@@ -19,8 +19,8 @@ import org.apache.zookeeper.OpResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commits one transaction. This takes one round trip if everything it needs is known, two if revisions must be looked up, and three if
- * parents are missing.
+ * Commits one transaction. This takes one round trip if everything it needs is known, two if revisions must be looked
+ * up, and three if parents are missing.
  */
 final class CommitOperation extends SlottedWrite {
 

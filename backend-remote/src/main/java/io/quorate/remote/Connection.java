@@ -28,16 +28,16 @@ import org.slf4j.Logger;
 /**
  * The Curator client of one session, with its only ZooKeeper handle.
  *
- * <p>Curator manages the connection, the ensemble and the authentication. After an expiry it would also replace the handle, and
- * with it the session. The factory in its builder therefore creates one handle and refuses a second one.
+ * <p>Curator manages the connection, the ensemble and the authentication. After an expiry it would also replace the
+ * handle, and with it the session. The factory in its builder therefore creates one handle and refuses a second one.
  */
 final class Connection {
 
     private static final Logger log = EscapingLogger.of(Connection.class);
 
     /**
-     * The largest reply that the client accepts. ZooKeeper's default of 1 MiB is meant for single nodes. Reads of many nodes stay
-     * below this limit by their number of nodes, see {@link Chunks}.
+     * The largest reply that the client accepts. ZooKeeper's default of 1 MiB is meant for single nodes. Reads of many
+     * nodes stay below this limit by their number of nodes, see {@link Chunks}.
      */
     private static final int MAX_REPLY_BYTES = 320 * 1024 * 1024;
 
@@ -80,8 +80,8 @@ final class Connection {
     }
 
     /**
-     * Names a single server twice. ZooKeeper's client pauses for a second after it has tried every server of its list. With one
-     * server, that would be before the first attempt to reconnect.
+     * Names a single server twice. ZooKeeper's client pauses for a second after it has tried every server of its list.
+     * With one server, that would be before the first attempt to reconnect.
      */
     private static String reconnectable(String connectString) {
         return connectString.contains(",") ? connectString : connectString + "," + connectString;
@@ -179,9 +179,10 @@ final class Connection {
     /**
      * Creates one handle, and passes its events to the adapter before Curator reacts.
      *
-     * <p>Curator does not receive disconnections. If one lasts for a session timeout by its own clock, it would inject an expiry
-     * into the handle, which cannot be switched off. Only the servers decide whether a session has expired, and after an outage of
-     * the whole ensemble they keep it alive. Curator does not receive expiries either, because it would create a new handle.
+     * <p>Curator does not receive disconnections. If one lasts for a session timeout by its own clock, it would inject
+     * an expiry into the handle, which cannot be switched off. Only the servers decide whether a session has expired,
+     * and after an outage of the whole ensemble they keep it alive. Curator does not receive expiries either, because
+     * it would create a new handle.
      */
     private static final class PinnedHandle implements ZookeeperFactory {
 

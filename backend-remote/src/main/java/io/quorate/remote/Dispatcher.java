@@ -12,24 +12,25 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the open operations of a session in issue order, sends them again after a reconnection, and keeps operations on one key in
- * order. Confined to the event loop.
+ * Sends the open operations of a session in issue order, sends them again after a reconnection, and keeps operations on
+ * one key in order. Confined to the event loop.
  *
- * <p><b>Order.</b> ZooKeeper executes the requests of one connection in order, so operations can be sent without waiting for each
- * other. A later operation could still overtake an earlier one on the same key in three cases:
+ * <p><b>Order.</b> ZooKeeper executes the requests of one connection in order, so operations can be sent without
+ * waiting for each other. A later operation could still overtake an earlier one on the same key in three cases:
  *
  * <ul>
  *   <li>The earlier one needs a preparatory read. The later one waits until the earlier one is decisive.
- *   <li>The server refuses the earlier one for a reason that a retry overcomes, while the later one is under way. A later write
- *       carries a check that fails unless the earlier one has taken effect, and is sent again. A later read is repeated.
- *   <li>The connection breaks, and the later one reaches ZooKeeper's client before the adapter knows of the break. It then travels
- *       on the new connection, ahead of the repetition of the earlier one. The same check catches a write. The reply to a read is
- *       dropped, because it belongs to another epoch.
+ *   <li>The server refuses the earlier one for a reason that a retry overcomes, while the later one is under way. A
+ *       later write carries a check that fails unless the earlier one has taken effect, and is sent again. A later read
+ *       is repeated.
+ *   <li>The connection breaks, and the later one reaches ZooKeeper's client before the adapter knows of the break. It
+ *       then travels on the new connection, ahead of the repetition of the earlier one. The same check catches a write.
+ *       The reply to a read is dropped, because it belongs to another epoch.
  * </ul>
  *
- * <p><b>Cost.</b> A write depends on the latest write of each of its keys and on the reads after that one. The latest write depends
- * on all earlier ones, so its check covers them. Without this rule, the cost of a write would grow with the number of writes in
- * flight.
+ * <p><b>Cost.</b> A write depends on the latest write of each of its keys and on the reads after that one. The latest
+ * write depends on all earlier ones, so its check covers them. Without this rule, the cost of a write would grow with
+ * the number of writes in flight.
  */
 final class Dispatcher {
 
@@ -40,7 +41,10 @@ final class Dispatcher {
 
     private final NavigableSet<Operation> open = new TreeSet<>(ISSUE_ORDER);
 
-    /** The open operations by the paths that they write. The paths are sorted, so that those of a subtree are neighbours. */
+    /**
+     * The open operations by the paths that they write. The paths are sorted, so that those of a subtree are
+     * neighbours.
+     */
     private final TreeMultimap<String, Operation> writers = byPath();
 
     /** The open operations by the paths that they read. */
@@ -95,8 +99,8 @@ final class Dispatcher {
     }
 
     /**
-     * Lets later reads pass an operation that starts again, because it has not taken effect yet. Later writes on the same keys still
-     * wait for it.
+     * Lets later reads pass an operation that starts again, because it has not taken effect yet. Later writes on the
+     * same keys still wait for it.
      */
     void letPass(Operation op) {
         op.passable = true;
@@ -141,8 +145,8 @@ final class Dispatcher {
     }
 
     /**
-     * Returns the earlier open operations that a write must follow, newest first. Operations that are left out have taken effect
-     * once these have.
+     * Returns the earlier open operations that a write must follow, newest first. Operations that are left out have
+     * taken effect once these have.
      */
     List<Operation> ahead(Operation op) {
         NavigableSet<Operation> ahead = new TreeSet<>(ISSUE_ORDER);
@@ -193,8 +197,8 @@ final class Dispatcher {
     }
 
     /**
-     * Returns whether requests that depend on earlier operations may be sent behind them. If not, the operation is sent again
-     * as soon as they may.
+     * Returns whether requests that depend on earlier operations may be sent behind them. If not, the operation is sent
+     * again as soon as they may.
      *
      * @param ahead the earlier operations, newest first: when that one has been sent, the others mostly have been, too
      * @param checked whether the request will carry a check for each of them

@@ -26,14 +26,15 @@ import org.apache.zookeeper.OpResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a ticket in each of several queues. One transaction creates the tickets, and one request that follows it lists the queues, if the
- * caller needs the tickets ahead. This takes one round trip.
+ * Takes a ticket in each of several queues. One transaction creates the tickets, and one request that follows it lists
+ * the queues, if the caller needs the tickets ahead. This takes one round trip.
  *
- * <p>If a queue is missing, its levels are created one by one as containers, followed by a second attempt, which takes two round trips.
- * ZooKeeper removes empty containers. Levels that exist already refuse to be created, which does no harm.
+ * <p>If a queue is missing, its levels are created one by one as containers, followed by a second attempt, which takes
+ * two round trips. ZooKeeper removes empty containers. Levels that exist already refuse to be created, which does no
+ * harm.
  *
- * <p>If the counter of a queue reaches its end, see {@link Tickets#LAST_SEQUENCE}, the queue is deleted as soon as it is empty, and then
- * counts from the start. Until then no client can join it, but those with a ticket are served.
+ * <p>If the counter of a queue reaches its end, see {@link Tickets#LAST_SEQUENCE}, the queue is deleted as soon as it
+ * is empty, and then counts from the start. Until then no client can join it, but those with a ticket are served.
  */
 final class EnqueueOperation extends SlottedWrite {
 
@@ -131,7 +132,10 @@ final class EnqueueOperation extends SlottedWrite {
         return true;
     }
 
-    /** If the tickets exist, only the list of the queues was lost. Tickets that the caller no longer wants are removed after it has arrived. */
+    /**
+     * If the tickets exist, only the list of the queues was lost. Tickets that the caller no longer wants are removed
+     * after it has arrived.
+     */
     @Override
     boolean continues() {
         if (revision == 0) {
@@ -172,7 +176,8 @@ final class EnqueueOperation extends SlottedWrite {
     /**
      * Lists all queues with one request.
      *
-     * @param follows whether the request directly follows the transaction, whose success then decides whether the reply counts
+     * @param follows whether the request directly follows the transaction, whose success then decides whether the reply
+     *     counts
      */
     private void list(boolean follows) {
         int current = ++attempt;
@@ -254,7 +259,10 @@ final class EnqueueOperation extends SlottedWrite {
         }
     }
 
-    /** Removes the tickets and deletes the queues whose counter is at its end. ZooKeeper refuses that while they have other tickets. */
+    /**
+     * Removes the tickets and deletes the queues whose counter is at its end. ZooKeeper refuses that while they have
+     * other tickets.
+     */
     private void restartQueues() {
         List<String> ended = queues.stream()
                 .filter(Queue::isAtItsEnd)
@@ -363,7 +371,10 @@ final class EnqueueOperation extends SlottedWrite {
         result.fail(cause);
     }
 
-    /** The caller has cancelled. Tickets that may exist are removed when they are found; see {@link #plan} and {@link #settle}. */
+    /**
+     * The caller has cancelled. Tickets that may exist are removed when they are found; see {@link #plan} and
+     * {@link #settle}.
+     */
     private void abandoned() {
         if (!done && !wasSent()) {
             context.dispatcher().done(this);

@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Watches an entry or a subtree. Remembers the state of each entry that the user's listener knows, and delivers the differences. */
+/**
+ * Watches an entry or a subtree. Remembers the state of each entry that the user's listener knows, and delivers the
+ * differences.
+ */
 final class EntriesWatch extends ServedWatch implements SubtreeReader.Listener {
 
     /** The largest number of entries in a subtree that is read as a whole when one of them has changed. */
@@ -79,8 +82,8 @@ final class EntriesWatch extends ServedWatch implements SubtreeReader.Listener {
     }
 
     /**
-     * Returns all known entries of a small subtree. A commit that changes many of them then costs one request, even if its events do not
-     * arrive together.
+     * Returns all known entries of a small subtree. A commit that changes many of them then costs one request, even if
+     * its events do not arrive together.
      */
     @Override
     public Collection<String> companions() {

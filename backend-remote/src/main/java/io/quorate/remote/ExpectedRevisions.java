@@ -16,14 +16,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Translates the revisions that one commit expects into versions that ZooKeeper can check.
  *
- * <p>Unknown revisions are looked up together with the stripes of their keys, in one atomic read. If a key has a later revision, the
- * expectation can never be met again. The commit is then sent with a check that fails, so that the server names the first obstacle. If
- * the key has an earlier revision or does not exist, the server may lag behind, so the look-up is repeated behind a barrier.
+ * <p>Unknown revisions are looked up together with the stripes of their keys, in one atomic read. If a key has a later
+ * revision, the expectation can never be met again. The commit is then sent with a check that fails, so that the server
+ * names the first obstacle. If the key has an earlier revision or does not exist, the server may lag behind, so the
+ * look-up is repeated behind a barrier.
  *
  * <p>The stripes count only creations by adapters with the same namespace. The commit therefore also writes the
- * expected revisions to slot 0. An embedded ensemble, whose own clients know no stripes, compares them with the nodes. A
- * ZooKeeper server only stores them. On both, the write fails after a recursive deletion of the adapter's nodes, which
- * lets the stripes count from the start.
+ * expected revisions to slot 0. An embedded ensemble, whose own clients know no stripes, compares them with the nodes.
+ * A ZooKeeper server only stores them. On both, the write fails after a recursive deletion of the adapter's nodes,
+ * which lets the stripes count from the start.
  */
 final class ExpectedRevisions {
 
@@ -49,7 +50,10 @@ final class ExpectedRevisions {
         required.add(new Expectation(path, revision));
     }
 
-    /** Returns whether every expectation can be checked. If not, looks up the unknown revisions and sends the commit again. */
+    /**
+     * Returns whether every expectation can be checked. If not, looks up the unknown revisions and sends the commit
+     * again.
+     */
     boolean known(SlottedWrite commit) {
         boolean known = true;
         Map<Integer, Integer> stripeVersions = new TreeMap<>();
@@ -62,7 +66,9 @@ final class ExpectedRevisions {
         return known;
     }
 
-    /** Returns whether the key was observed at its revision, and at the same version of its stripe as the other keys. */
+    /**
+     * Returns whether the key was observed at its revision, and at the same version of its stripe as the other keys.
+     */
     private boolean agree(Expectation expectation, Map<Integer, Integer> stripeVersions) {
         IncarnationStripes.Observation seen = context.stripes().observation(expectation.path(), expectation.revision());
         if (seen == null) {

@@ -9,13 +9,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Makes ZooKeeper's version checks as exact as revisions.
  *
- * <p>A transaction can compare a node's version. But the version starts again when the node is deleted and created, so that a check
- * could accept the new node. The adapter therefore counts creations. Keys are spread over {@value #COUNT} stripes, each a node, and
- * every transaction that creates an entry also writes the stripe of its key. If a stripe still has the version that was read before a
- * key was observed, no key of the stripe has been created since. A key that exists is then the observed one. Names of tickets are
- * never used again and need no stripe. Other programs do not write the stripes; see {@link ExpectedRevisions}.
+ * <p>A transaction can compare a node's version. But the version starts again when the node is deleted and created, so
+ * that a check could accept the new node. The adapter therefore counts creations. Keys are spread over {@value #COUNT}
+ * stripes, each a node, and every transaction that creates an entry also writes the stripe of its key. If a stripe
+ * still has the version that was read before a key was observed, no key of the stripe has been created since. A key
+ * that exists is then the observed one. Names of tickets are never used again and need no stripe. Other programs do not
+ * write the stripes; see {@link ExpectedRevisions}.
  *
- * <p>Observations are kept for a limited number of keys. The least recently used are dropped first. Confined to the event loop.
+ * <p>Observations are kept for a limited number of keys. The least recently used are dropped first. Confined to the
+ * event loop.
  */
 final class IncarnationStripes {
 
@@ -81,7 +83,10 @@ final class IncarnationStripes {
         observations.keySet().removeIf(path -> stripeOf(path) == stripe);
     }
 
-    /** Drops all observations: the ensemble may have been restored from a backup, where the same version belongs to another value. */
+    /**
+     * Drops all observations: the ensemble may have been restored from a backup, where the same version belongs to
+     * another value.
+     */
     void forgetAll() {
         Arrays.fill(versions, UNKNOWN);
         observations.clear();

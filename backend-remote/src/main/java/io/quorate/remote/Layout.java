@@ -49,8 +49,8 @@ final class Layout {
     }
 
     /**
-     * Creates every persistent node, parents first, ahead of the next request. Each is a request of its own, so that nodes that exist
-     * do not prevent the others. Other failures show when the nodes are used.
+     * Creates every persistent node, parents first, ahead of the next request. Each is a request of its own, so that
+     * nodes that exist do not prevent the others. Other failures show when the nodes are used.
      */
     void create(Requests requests, Operation owner) {
         for (String path : persistent()) {

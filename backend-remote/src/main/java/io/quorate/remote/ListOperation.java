@@ -18,8 +18,8 @@ import org.apache.zookeeper.OpResult;
 /**
  * Lists the children of a key.
  *
- * <p>The names of tickets determine their order, so that listing the keys of a queue takes one round trip. Other children are sorted by
- * the zxid that created them, which takes a second one.
+ * <p>The names of tickets determine their order, so that listing the keys of a queue takes one round trip. Other
+ * children are sorted by the zxid that created them, which takes a second one.
  */
 final class ListOperation extends ReadOperation<Listing> {
 

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the parents that one commit has to create.
  *
- * <p>A commit is first sent as if all parents existed. If ZooKeeper refuses it, the ancestors of all new keys are looked up, and the
- * missing ones become part of the transaction.
+ * <p>A commit is first sent as if all parents existed. If ZooKeeper refuses it, the ancestors of all new keys are
+ * looked up, and the missing ones become part of the transaction.
  */
 final class MissingParents {
 

@@ -10,8 +10,9 @@ import org.apache.zookeeper.Op;
 /**
  * An operation of a session, from the call until its result is known. All methods run on the event loop.
  *
- * <p>An operation survives disconnections: {@link #send()} sends its next requests, and is called again after each reconnection
- * while the operation is open. Replies that belong to an earlier connection never reach it (see {@link Requests}).
+ * <p>An operation survives disconnections: {@link #send()} sends its next requests, and is called again after each
+ * reconnection while the operation is open. Replies that belong to an earlier connection never reach it (see
+ * {@link Requests}).
  */
 abstract class Operation {
 
@@ -40,8 +41,8 @@ abstract class Operation {
     void throttled() {}
 
     /**
-     * Returns whether {@link #send()} begins from the start. Replies that arrive while it is due are then void: they may belong to
-     * reads whose watch or {@code sync} the server was too busy for.
+     * Returns whether {@link #send()} begins from the start. Replies that arrive while it is due are then void: they
+     * may belong to reads whose watch or {@code sync} the server was too busy for.
      */
     boolean startsOver() {
         return false;
@@ -66,8 +67,8 @@ abstract class Operation {
     }
 
     /**
-     * Returns a check that succeeds only after this operation has taken effect, for requests that are sent behind it. Empty if
-     * there is none: operations that depend on this one then wait for its end.
+     * Returns a check that succeeds only after this operation has taken effect, for requests that are sent behind it.
+     * Empty if there is none: operations that depend on this one then wait for its end.
      */
     Optional<Op> happened() {
         return Optional.empty();

@@ -3,7 +3,9 @@ package io.quorate.remote;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The future of an operation. It notifies the operation when the caller completes it, by cancelling or by a timeout. */
+/**
+ * The future of an operation. It notifies the operation when the caller completes it, by cancelling or by a timeout.
+ */
 final class OperationFuture<T extends @Nullable Object> extends CompletableFuture<T> {
 
     private final SessionEventLoop eventLoop;

@@ -12,11 +12,11 @@ import org.slf4j.Logger;
 /**
  * Limits the total size of the paths of a session's ephemeral nodes. Confined to the event loop.
  *
- * <p>The transaction that ends a session names them all. A server writes it whatever its size, but by default reads only twice its
- * {@code jute.maxbuffer}, and then cannot start again (ZOOKEEPER-4306).
+ * <p>The transaction that ends a session names them all. A server writes it whatever its size, but by default reads
+ * only twice its {@code jute.maxbuffer}, and then cannot start again (ZOOKEEPER-4306).
  *
- * <p>Other clients may delete the nodes, so only the servers know the true size. This class keeps an upper bound, which grows with
- * every creation. When the bound reaches the limit, one request lists the nodes and corrects it.
+ * <p>Other clients may delete the nodes, so only the servers know the true size. This class keeps an upper bound, which
+ * grows with every creation. When the bound reaches the limit, one request lists the nodes and corrects it.
  */
 final class OwnedPaths {
 

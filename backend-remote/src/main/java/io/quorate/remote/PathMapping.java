@@ -85,8 +85,8 @@ final class PathMapping {
     }
 
     /**
-     * Returns the key of a path. Empty if there is none: for the session's root, for the nodes that ZooKeeper and the adapter keep for
-     * themselves, and for names that the grammar of keys does not allow.
+     * Returns the key of a path. Empty if there is none: for the session's root, for the nodes that ZooKeeper and the
+     * adapter keep for themselves, and for names that the grammar of keys does not allow.
      */
     Optional<Key> key(String path) {
         if (!path.startsWith(root) || path.length() <= root.length() + 1 || path.charAt(root.length()) != '/') {

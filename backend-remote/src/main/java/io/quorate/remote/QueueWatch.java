@@ -15,17 +15,19 @@ import org.apache.zookeeper.OpResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches the tickets of a queue. Lists the queue once, and afterwards needs only the events, whose paths name the tickets.
+ * Watches the tickets of a queue. Lists the queue once, and afterwards needs only the events, whose paths name the
+ * tickets.
  *
- * <p><b>One commit, one batch.</b> The end of a session removes all its tickets in one commit, which arrives as several events of one
- * zxid. Only a later event or reply shows that an event was the last one of its zxid, and a request for each hand-over of a lock would cost
- * a round trip. But the names of tickets contain their owner (see {@link Tickets#newId}). If a ticket was the only one of its owner in the
- * queue, the commit has removed no other one, and the batch is delivered at once. Otherwise the queue is listed again, and the reply
- * arrives after all events of the commit. A new ticket always arrives alone, because it is a commit of its own.
+ * <p><b>One commit, one batch.</b> The end of a session removes all its tickets in one commit, which arrives as several
+ * events of one zxid. Only a later event or reply shows that an event was the last one of its zxid, and a request for
+ * each hand-over of a lock would cost a round trip. But the names of tickets contain their owner (see
+ * {@link Tickets#newId}). If a ticket was the only one of its owner in the queue, the commit has removed no other one,
+ * and the batch is delivered at once. Otherwise the queue is listed again, and the reply arrives after all events of
+ * the commit. A new ticket always arrives alone, because it is a commit of its own.
  *
- * <p>An operator can delete tickets of several owners with one commit. Its first events may then be delivered before the others arrive.
- * These have a revision that was delivered already, so the queue is listed again behind a barrier, and the differences are delivered with
- * the revision of the barrier.
+ * <p>An operator can delete tickets of several owners with one commit. Its first events may then be delivered before
+ * the others arrive. These have a revision that was delivered already, so the queue is listed again behind a barrier,
+ * and the differences are delivered with the revision of the barrier.
  */
 final class QueueWatch extends ServedWatch {
 

@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A read. It is sent behind the earlier writes on the same keys, and behind a barrier if it must be linearizable. It is repeated if one
- * of these has failed.
+ * A read. It is sent behind the earlier writes on the same keys, and behind a barrier if it must be linearizable. It is
+ * repeated if one of these has failed.
  */
 abstract class ReadOperation<T> extends Operation {
 
@@ -67,9 +67,7 @@ abstract class ReadOperation<T> extends Operation {
         return true;
     }
 
-    /**
-     * Returns whether the replies count. If not, the read has failed or is repeated. Called with the last reply.
-     */
+    /** Returns whether the replies count. If not, the read has failed or is repeated. Called with the last reply. */
     final boolean counts() {
         Renewal.Barrier before = barrier;
         if (before != null && !before.isAcknowledged()) {

@@ -8,9 +8,9 @@ import java.util.Set;
 /**
  * Removals of tickets that are ready to be sent.
  *
- * <p>ZooKeeper forces each transaction to its disks. A client that releases a lock and acquires one again therefore sends both in one
- * transaction: the next write takes the removals with it. They never wait for a write that may not come, but leave as soon as the event loop has
- * run the tasks that it already had. Confined to the event loop.
+ * <p>ZooKeeper forces each transaction to its disks. A client that releases a lock and acquires one again therefore
+ * sends both in one transaction: the next write takes the removals with it. They never wait for a write that may not
+ * come, but leave as soon as the event loop has run the tasks that it already had. Confined to the event loop.
  */
 final class Removals {
 
@@ -31,7 +31,10 @@ final class Removals {
         ready.add(removal);
     }
 
-    /** Returns the removals that a transaction takes with it: the first ones, whose requests have at most this number of bytes. */
+    /**
+     * Returns the removals that a transaction takes with it: the first ones, whose requests have at most this number of
+     * bytes.
+     */
     List<TicketRemoval> take(long bytes) {
         List<TicketRemoval> taken = new ArrayList<>();
         long left = bytes;

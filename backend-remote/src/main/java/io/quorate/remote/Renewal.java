@@ -2,8 +2,8 @@ package io.quorate.remote;
 
 import io.quorate.QuorateException;
 import io.quorate.Subscription;
-import io.quorate.spi.Ticker;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.spi.Ticker;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -16,27 +16,30 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Writes to slot 0 of the session at regular intervals. These writes prove that the session is alive, and make reads linearizable.
+ * Writes to slot 0 of the session at regular intervals. These writes prove that the session is alive, and make reads
+ * linearizable.
  *
- * <p><b>Proof.</b> Let T be the negotiated session timeout. If a quorum has confirmed a write that this session sent at {@code tSend},
- * the leader accepted it after {@code tSend}, while it considered the session alive. The session may nevertheless expire earlier than T
- * after that, because the write does not renew the session at the leader. The follower does: in each reply to the leader's pings, every
- * half tick, it names the sessions that were active since the last one. These replies and the forwarded write travel on one ordered
- * connection. When the leader accepts the write, it therefore knows of everything that the session did until half a tick before. The
- * session is never idle for longer than T/6, the interval of the renewals. Hence the leader's last renewal of the session is at most
- * {@code T/6 + tick/2} older than the write. With {@code tick <= T/2}, which ZooKeeper enforces unless its {@code minSessionTimeout} is
- * lower, that is 5T/12, and the session cannot expire before {@code tSend + 7T/12}.
+ * <p><b>Proof.</b> Let T be the negotiated session timeout. If a quorum has confirmed a write that this session sent at
+ * {@code tSend}, the leader accepted it after {@code tSend}, while it considered the session alive. The session may
+ * nevertheless expire earlier than T after that, because the write does not renew the session at the leader. The
+ * follower does: in each reply to the leader's pings, every half tick, it names the sessions that were active since the
+ * last one. These replies and the forwarded write travel on one ordered connection. When the leader accepts the write,
+ * it therefore knows of everything that the session did until half a tick before. The session is never idle for longer
+ * than T/6, the interval of the renewals. Hence the leader's last renewal of the session is at most {@code T/6 +
+ * tick/2} older than the write. With {@code tick <= T/2}, which ZooKeeper enforces unless its {@code minSessionTimeout}
+ * is lower, that is 5T/12, and the session cannot expire before {@code tSend + 7T/12}.
  *
- * <p>The proven deadline is {@code tSend + T/2 - epsilon}, where epsilon is the larger of 50 ms and 2 % of T. The remaining T/12 and
- * epsilon allow for different clock rates and for a leader that pings late. A new leader gives every session a full T. An isolated
- * follower still answers the pings of its clients, so pings prove nothing.
+ * <p>The proven deadline is {@code tSend + T/2 - epsilon}, where epsilon is the larger of 50 ms and 2 % of T. The
+ * remaining T/12 and epsilon allow for different clock rates and for a leader that pings late. A new leader gives every
+ * session a full T. An isolated follower still answers the pings of its clients, so pings prove nothing.
  *
- * <p>This assumes the default ratio of tick and minimum timeout, a leader that pings its followers at most T/12 late, and clock rates
- * that differ by less than 1 %.
+ * <p>This assumes the default ratio of tick and minimum timeout, a leader that pings its followers at most T/12 late,
+ * and clock rates that differ by less than 1 %.
  *
- * <p><b>Barriers.</b> A read that follows a write on the same connection is served after that write was applied. A write, even one that
- * fails, is applied only after a quorum has accepted it. The state that is read is therefore at least as new as the moment at which the
- * write was sent. ZooKeeper's {@code sync} does not ensure this: a deposed leader that does not know it yet answers it without a quorum.
+ * <p><b>Barriers.</b> A read that follows a write on the same connection is served after that write was applied. A
+ * write, even one that fails, is applied only after a quorum has accepted it. The state that is read is therefore at
+ * least as new as the moment at which the write was sent. ZooKeeper's {@code sync} does not ensure this: a deposed
+ * leader that does not know it yet answers it without a quorum.
  *
  * <p>The writes are unconditional, so that they can be repeated. Confined to the event loop unless stated otherwise.
  */
@@ -122,7 +125,9 @@ final class Renewal {
         return provenUntil;
     }
 
-    /** Returns a mark for a read that begins now: barriers that are sent after it serve the read. Called by any thread. */
+    /**
+     * Returns a mark for a read that begins now: barriers that are sent after it serve the read. Called by any thread.
+     */
     long mark() {
         return sent.get();
     }
@@ -167,7 +172,10 @@ final class Renewal {
         stop();
     }
 
-    /** Makes a write the first request of the new connection, so that later reads see at least the state that was seen before. */
+    /**
+     * Makes a write the first request of the new connection, so that later reads see at least the state that was seen
+     * before.
+     */
     void reconnected() {
         write();
         arm();
@@ -269,8 +277,8 @@ final class Renewal {
     }
 
     /**
-     * Creates the adapter's nodes and slot 0 again, ahead of the next request. The stripes may have been deleted too, so
-     * their known versions are dropped before slot 0 exists again.
+     * Creates the adapter's nodes and slot 0 again, ahead of the next request. The stripes may have been deleted too,
+     * so their known versions are dropped before slot 0 exists again.
      */
     void restoreNodes(Operation owner, Runnable then) {
         stripes.forgetAll();

@@ -32,8 +32,8 @@ final class Replies {
     }
 
     /**
-     * Returns the index of the operation that made a commit fail, or -1 if none did. ZooKeeper marks the operations before it as
-     * successful and those after it as not tried.
+     * Returns the index of the operation that made a commit fail, or -1 if none did. ZooKeeper marks the operations
+     * before it as successful and those after it as not tried.
      */
     static int firstFailure(List<OpResult> results) {
         for (int i = 0; i < results.size(); i++) {

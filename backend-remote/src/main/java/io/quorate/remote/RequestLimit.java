@@ -2,8 +2,8 @@ package io.quorate.remote;
 
 import com.google.common.io.ByteStreams;
 import com.google.common.io.CountingOutputStream;
-import io.quorate.spi.Ticker;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.spi.Ticker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -19,10 +19,11 @@ import org.slf4j.Logger;
 /**
  * Finds out whether a request is too large for the servers. Confined to the event loop.
  *
- * <p>A server closes the connection if a request exceeds its {@code jute.maxbuffer}, which looks like any other connection loss.
- * After a large request was lost, large requests therefore wait for a test: an empty probe shows that the new connection works, and
- * a probe of the lost size follows. Any reply to that ends the test. Only if {@value #ATTEMPTS} connections in a row answer the first
- * probe and break at the second, the size counts as too large. Small requests, such as renewals, do not wait.
+ * <p>A server closes the connection if a request exceeds its {@code jute.maxbuffer}, which looks like any other
+ * connection loss. After a large request was lost, large requests therefore wait for a test: an empty probe shows that
+ * the new connection works, and a probe of the lost size follows. Any reply to that ends the test. Only if
+ * {@value #ATTEMPTS} connections in a row answer the first probe and break at the second, the size counts as too large.
+ * Small requests, such as renewals, do not wait.
  */
 final class RequestLimit {
 
@@ -86,7 +87,10 @@ final class RequestLimit {
         }
     }
 
-    /** Returns {@link Code#OK} if a request may be sent, {@link Code#THROTTLEDOP} if it must wait, or {@link #TOO_LARGE}. */
+    /**
+     * Returns {@link Code#OK} if a request may be sent, {@link Code#THROTTLEDOP} if it must wait, or
+     * {@link #TOO_LARGE}.
+     */
     Code admit(int bytes) {
         if (bytes >= refused && ticker.nanos() - refusedAt < MEMORY.toNanos()) {
             return TOO_LARGE;
@@ -134,7 +138,8 @@ final class RequestLimit {
                 PROBE_PATH,
                 new byte[bytes - PROBE_OVERHEAD],
                 IncarnationStripes.NO_VERSION,
-                (rc, path, context, stat) -> eventLoop.post(() -> answered.accept(rc != Code.CONNECTIONLOSS.intValue())),
+                (rc, path, context, stat) ->
+                        eventLoop.post(() -> answered.accept(rc != Code.CONNECTIONLOSS.intValue())),
                 null);
     }
 }

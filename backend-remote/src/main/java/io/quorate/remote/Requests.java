@@ -16,12 +16,13 @@ import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the requests of one session to ZooKeeper. Called on the event loop; replies arrive on the event loop, in the order of the server.
+ * Sends the requests of one session to ZooKeeper. Called on the event loop; replies arrive on the event loop, in the
+ * order of the server.
  *
- * <p>ZooKeeper's client delivers replies and watch events on one thread, in the order in which the server sent them. Each is
- * passed to the event loop as it arrives, which keeps the order. A reply reaches its operation only if the operation is still open and
- * the connection is still the one that carried the request. The loss of a connection is not a reply, because the operation is
- * sent again after the reconnection.
+ * <p>ZooKeeper's client delivers replies and watch events on one thread, in the order in which the server sent them.
+ * Each is passed to the event loop as it arrives, which keeps the order. A reply reaches its operation only if the
+ * operation is still open and the connection is still the one that carried the request. The loss of a connection is not
+ * a reply, because the operation is sent again after the reconnection.
  */
 final class Requests {
 
@@ -46,7 +47,12 @@ final class Requests {
      *
      * @param whenExpired runs when a server reports that the session has expired
      */
-    Requests(ZooKeeper zooKeeper, SessionEventLoop eventLoop, Dispatcher dispatcher, Ticker ticker, Runnable whenExpired) {
+    Requests(
+            ZooKeeper zooKeeper,
+            SessionEventLoop eventLoop,
+            Dispatcher dispatcher,
+            Ticker ticker,
+            Runnable whenExpired) {
         this.limit = new RequestLimit(zooKeeper, eventLoop, ticker);
         this.zooKeeper = zooKeeper;
         this.eventLoop = eventLoop;
@@ -146,7 +152,8 @@ final class Requests {
     /**
      * Sets a watch, ahead of the next request.
      *
-     * @param reply also receives {@link Code#THROTTLEDOP}, because the reads that follow the request then lack their watch
+     * @param reply also receives {@link Code#THROTTLEDOP}, because the reads that follow the request then lack their
+     *     watch
      */
     void addWatch(String path, Watcher watcher, AddWatchMode mode, Consumer<Code> reply) {
         long epoch = dispatcher.epoch();
@@ -201,8 +208,8 @@ final class Requests {
     }
 
     /**
-     * Sends the operation again after a pause, because the server was too busy for one of its requests and did nothing. Does so once,
-     * even if the server refuses several of them.
+     * Sends the operation again after a pause, because the server was too busy for one of its requests and did nothing.
+     * Does so once, even if the server refuses several of them.
      */
     void resendLater(Operation op) {
         long epoch = dispatcher.epoch();

@@ -2,17 +2,17 @@ package io.quorate.remote;
 
 import io.quorate.Key;
 import io.quorate.QuorateException;
+import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
 import io.quorate.spi.WatchListener;
-import io.quorate.internal.EscapingLogger;
 import java.util.List;
 import org.apache.zookeeper.KeeperException.Code;
 import org.slf4j.Logger;
 
 /**
- * A user's watch. It is an operation that stays open until the user closes the watch. After each reconnection it loads the whole state
- * again, because ZooKeeper does not replay missed events.
+ * A user's watch. It is an operation that stays open until the user closes the watch. After each reconnection it loads
+ * the whole state again, because ZooKeeper does not replay missed events.
  */
 abstract class ServedWatch extends Operation implements WatchRegistry.Target, Watch {
 

@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 /**
  * Reads the servers of a connect string.
  *
- * <p>ZooKeeper's client accepts almost any text as a host name. A connect string with a mistake would then name other servers
- * than its author meant, or none. Anything that is not clearly an address is therefore refused.
+ * <p>ZooKeeper's client accepts almost any text as a host name. A connect string with a mistake would then name other
+ * servers than its author meant, or none. Anything that is not clearly an address is therefore refused.
  */
 final class ServerAddresses {
 

@@ -4,9 +4,9 @@ import com.google.common.net.HostAndPort;
 import com.google.common.primitives.Doubles;
 import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
+import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.BackendView.Member;
 import io.quorate.spi.BackendView.Role;
-import io.quorate.internal.EscapingLogger;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -65,7 +65,9 @@ record ServerStatus(Member member, OptionalLong zxid) {
         return new ServerStatus(member, zxid == null ? OptionalLong.empty() : OptionalLong.of(zxid));
     }
 
-    /** The epoch is the upper half of a ZooKeeper server's zxid. The port of an embedded ensemble names it in a line. */
+    /**
+     * The epoch is the upper half of a ZooKeeper server's zxid. The port of an embedded ensemble names it in a line.
+     */
     private static OptionalLong epoch(String answer, @Nullable Long zxid) {
         if (field(answer, "Zookeeper version").contains("-quorate")) {
             @Nullable Long named = Longs.tryParse(field(answer, "Epoch"));
@@ -84,7 +86,9 @@ record ServerStatus(Member member, OptionalLong zxid) {
                 .orElse("");
     }
 
-    /** Returns the member with the number of transactions that it lacks. Those of different epochs cannot be counted. */
+    /**
+     * Returns the member with the number of transactions that it lacks. Those of different epochs cannot be counted.
+     */
     Member comparedWith(Optional<ServerStatus> leader) {
         OptionalLong newest = leader.map(ServerStatus::zxid).orElseGet(OptionalLong::empty);
         boolean isComparable =

@@ -1,9 +1,9 @@
 package io.quorate.remote;
 
 import io.quorate.Subscription;
+import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.EventLoop;
 import io.quorate.spi.Ticker;
-import io.quorate.internal.EscapingLogger;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

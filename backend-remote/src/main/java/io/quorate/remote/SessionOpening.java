@@ -6,10 +6,10 @@ import io.quorate.BackendUnavailableException;
 import io.quorate.QuorateException;
 import io.quorate.SessionId;
 import io.quorate.Subscription;
+import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.Capabilities;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
-import io.quorate.internal.EscapingLogger;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 /**
  * Opens one session, and afterwards reports the changes of its connection to it.
  *
- * <p>Once there is a connection, one round trip creates slot 0 and reads the nodes that the adapter keeps for itself. Only the
- * first session of an ensemble has to create them.
+ * <p>Once there is a connection, one round trip creates slot 0 and reads the nodes that the adapter keeps for itself.
+ * Only the first session of an ensemble has to create them.
  */
 final class SessionOpening implements Watcher {
 
@@ -177,7 +177,8 @@ final class SessionOpening implements Watcher {
                 eventLoop,
                 dispatcher,
                 requests,
-                new Renewal(layout, stripes, id.value(), acl, granted, config.ticker(), eventLoop, dispatcher, requests),
+                new Renewal(
+                        layout, stripes, id.value(), acl, granted, config.ticker(), eventLoop, dispatcher, requests),
                 new SlotPool(layout, id.value(), acl, dispatcher),
                 new Removals(eventLoop, dispatcher),
                 new OwnedPaths(dispatcher, requests, config.maxRequestBytes()),

@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The slots of a session. A slot is an ephemeral node, and every commit writes one as its first operation.
  *
- * <p>The write of a slot has three uses. Its result contains the zxid of the commit, which is the revision of the commit. It is a write
- * of the session that a quorum has confirmed (see {@link Renewal}). And it depends on the version of the slot, so that a commit can be
- * sent again if its reply was lost: if the first attempt succeeded, the second one fails at the slot, and the modification zxid of the
- * slot is the revision of the first. The slot comes first in the transaction, because ZooKeeper names only the first operation that
- * fails.
+ * <p>The write of a slot has three uses. Its result contains the zxid of the commit, which is the revision of the
+ * commit. It is a write of the session that a quorum has confirmed (see {@link Renewal}). And it depends on the version
+ * of the slot, so that a commit can be sent again if its reply was lost: if the first attempt succeeded, the second one
+ * fails at the slot, and the modification zxid of the slot is the revision of the first. The slot comes first in the
+ * transaction, because ZooKeeper names only the first operation that fails.
  *
- * <p>Commits in flight use different slots, so that the failure of one does not affect the others. The slot that became free last is
- * used first, so that there are normally one or two. Confined to the event loop.
+ * <p>Commits in flight use different slots, so that the failure of one does not affect the others. The slot that became
+ * free last is used first, so that there are normally one or two. Confined to the event loop.
  */
 final class SlotPool {
 
@@ -93,7 +93,10 @@ final class SlotPool {
                     : !exists && Replies.isNoNode(read);
         }
 
-        /** Records that the slot does not exist. Returns whether it has existed before, which means that an operator deleted it. */
+        /**
+         * Records that the slot does not exist. Returns whether it has existed before, which means that an operator
+         * deleted it.
+         */
         boolean lost() {
             boolean existed = exists;
             exists = false;

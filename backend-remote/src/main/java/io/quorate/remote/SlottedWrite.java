@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A transaction that writes a slot first, so that it can be sent again without taking effect twice.
  *
- * <p>The version of the slot ensures this. A request of the old connection that is still under way cannot interfere: ZooKeeper refuses
- * it once the session has moved to another server, and otherwise orders it before all requests of the new connection.
+ * <p>The version of the slot ensures this. A request of the old connection that is still under way cannot interfere:
+ * ZooKeeper refuses it once the session has moved to another server, and otherwise orders it before all requests of the
+ * new connection.
  */
 abstract class SlottedWrite extends Operation {
 
@@ -43,14 +44,14 @@ abstract class SlottedWrite extends Operation {
     }
 
     /**
-     * Adds the operations to a plan that already writes the slot. Returns false if something must be read first. The operation is then
-     * sent again after the reading.
+     * Adds the operations to a plan that already writes the slot. Returns false if something must be read first. The
+     * operation is then sent again after the reading.
      */
     abstract boolean plan(CommitPlan plan);
 
     /**
-     * Sends what is still missing if the transaction is known to have taken effect. Needs no slot, because others that have the slots may wait
-     * for this operation.
+     * Sends what is still missing if the transaction is known to have taken effect. Needs no slot, because others that
+     * have the slots may wait for this operation.
      *
      * @return whether it has
      */
@@ -250,7 +251,10 @@ abstract class SlottedWrite extends Operation {
         }
     }
 
-    /** Creates the adapter's nodes again, because an operator deleted them, and then sends the transaction again. Does so only once. */
+    /**
+     * Creates the adapter's nodes again, because an operator deleted them, and then sends the transaction again. Does
+     * so only once.
+     */
     final void restoreLayout() {
         if (restored) {
             failNow(missingLayout());

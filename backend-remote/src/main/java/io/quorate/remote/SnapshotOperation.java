@@ -14,8 +14,9 @@ import org.apache.zookeeper.KeeperException.Code;
 /**
  * Reads a whole subtree, under a watch of its own that is removed afterwards.
  *
- * <p>The watch is set ahead of the barrier. Earlier changes have a smaller zxid than the barrier, and later ones are announced with their
- * own. The snapshot is therefore valid at the largest of these zxids, even if the subtree is empty.
+ * <p>The watch is set ahead of the barrier. Earlier changes have a smaller zxid than the barrier, and later ones are
+ * announced with their own. The snapshot is therefore valid at the largest of these zxids, even if the subtree is
+ * empty.
  */
 final class SnapshotOperation extends ReadOperation<Snapshot> implements SubtreeReader.Listener, WatchRegistry.Target {
 

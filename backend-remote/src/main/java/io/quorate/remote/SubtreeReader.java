@@ -22,16 +22,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads an entry or a whole subtree under an existing watch, until the nodes that were read form one consistent state.
  *
- * <p>A server sends the events of all changes up to a state before the reply to a read of that state. If no event has arrived for a node
- * since it was read, the node is therefore unchanged at the last reply. If this holds for all nodes, they form a consistent state.
+ * <p>A server sends the events of all changes up to a state before the reply to a read of that state. If no event has
+ * arrived for a node since it was read, the node is therefore unchanged at the last reply. If this holds for all nodes,
+ * they form a consistent state.
  *
- * <p>Nodes with an event are read again, together with all other nodes that had an event since the last consistent state, in one atomic
- * request. An event that arrives before the reply is covered by it if its node is part of the request. Permanent writers therefore cannot
- * starve the reader while the nodes that they change fit into one request. A listener can also name {@linkplain Listener#companions
- * companions}, which are read along. The events of one commit arrive one by one, and the request then covers those that are still under way.
+ * <p>Nodes with an event are read again, together with all other nodes that had an event since the last consistent
+ * state, in one atomic request. An event that arrives before the reply is covered by it if its node is part of the
+ * request. Permanent writers therefore cannot starve the reader while the nodes that they change fit into one request.
+ * A listener can also name {@linkplain Listener#companions companions}, which are read along. The events of one commit
+ * arrive one by one, and the request then covers those that are still under way.
  *
- * <p>The revision of the state is the largest zxid of all changes in events and nodes. A node also contains the zxid of the last deletion
- * below it, which is the only trace of entries that were deleted before the watch was set. Confined to the event loop.
+ * <p>The revision of the state is the largest zxid of all changes in events and nodes. A node also contains the zxid of
+ * the last deletion below it, which is the only trace of entries that were deleted before the watch was set. Confined
+ * to the event loop.
  */
 final class SubtreeReader {
 
@@ -69,8 +72,8 @@ final class SubtreeReader {
     }
 
     /**
-     * The largest number of nodes whose data and children are read together. This saves a round trip where the tree branches, and costs an
-     * unnecessary listing for every leaf.
+     * The largest number of nodes whose data and children are read together. This saves a round trip where the tree
+     * branches, and costs an unnecessary listing for every leaf.
      */
     private static final int FEW = 128;
 

@@ -63,7 +63,10 @@ final class TicketRemoval extends Operation {
         return path;
     }
 
-    /** Receives the outcome of the transaction that took this removal with it. If that was refused, the removal is sent alone. */
+    /**
+     * Receives the outcome of the transaction that took this removal with it. If that was refused, the removal is sent
+     * alone.
+     */
     void answered(boolean committed) {
         if (committed) {
             answered(Code.OK);
@@ -73,7 +76,10 @@ final class TicketRemoval extends Operation {
         }
     }
 
-    /** Deletes the ticket in a transaction that fails unless the earlier operations, which the ticket protects, have taken effect. */
+    /**
+     * Deletes the ticket in a transaction that fails unless the earlier operations, which the ticket protects, have
+     * taken effect.
+     */
     private void deleteBehind(List<Operation> ahead) {
         List<Op> ops = new ArrayList<>();
         ahead.forEach(earlier -> ops.add(earlier.happened().orElseThrow()));

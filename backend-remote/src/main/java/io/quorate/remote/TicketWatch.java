@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Watches one ticket by a single read, which leaves a watch for one event.
  *
- * <p>The name of a ticket is never used again, so that its deletion is normally the only event. This costs one request. A persistent watch
- * would cost a second request to set it and a third one to remove it. If another client writes to the ticket, that uses up the event, and
- * the ticket is read again.
+ * <p>The name of a ticket is never used again, so that its deletion is normally the only event. This costs one request.
+ * A persistent watch would cost a second request to set it and a third one to remove it. If another client writes to
+ * the ticket, that uses up the event, and the ticket is read again.
  */
 final class TicketWatch extends ServedWatch {
 

@@ -17,9 +17,9 @@ final class Tickets {
     static final Comparator<QueueEntry> IN_ORDER = Comparator.comparing(QueueEntry::name, TicketName.FIFO);
 
     /**
-     * The largest number that determines a ticket's position. ZooKeeper's counter has 32 bits, and at its end a server assigns the
-     * same number again and again. A client that receives a larger number than this one must make the queue count from the start.
-     * The numbers in between are for clients that try this while the queue still has tickets.
+     * The largest number that determines a ticket's position. ZooKeeper's counter has 32 bits, and at its end a server
+     * assigns the same number again and again. A client that receives a larger number than this one must make the queue
+     * count from the start. The numbers in between are for clients that try this while the queue still has tickets.
      */
     static final int LAST_SEQUENCE = Integer.MAX_VALUE - (1 << 20);
 
@@ -30,8 +30,9 @@ final class Tickets {
     /**
      * Returns a new ticket id: the number of the session and 64 random bits.
      *
-     * <p>An ensemble never uses the number of a session twice, so that names can only collide within one session. The name shows
-     * the owner, by which a watch recognizes that one transaction may have removed several tickets; see {@link QueueWatch}.
+     * <p>An ensemble never uses the number of a session twice, so that names can only collide within one session. The
+     * name shows the owner, by which a watch recognizes that one transaction may have removed several tickets; see
+     * {@link QueueWatch}.
      */
     static String newId(long session) {
         return HEX.toHexDigits(session)
@@ -48,7 +49,10 @@ final class Tickets {
         return name.sequence() > LAST_SEQUENCE || name.sequence() < 0;
     }
 
-    /** Returns a child of a queue that is neither a ticket nor a note of a recipe. The names of notes begin with a tilde. */
+    /**
+     * Returns a child of a queue that is neither a ticket nor a note of a recipe. The names of notes begin with a
+     * tilde.
+     */
     static Optional<String> foreign(Key queue, List<String> children) {
         return children.stream()
                 .filter(child -> !child.startsWith("~") && ticket(queue, child).isEmpty())

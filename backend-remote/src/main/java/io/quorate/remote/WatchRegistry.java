@@ -20,12 +20,13 @@ import org.slf4j.Logger;
 /**
  * Manages the watches of a session on the server, and ensures that no reply overtakes the batch of a watch.
  *
- * <p>There is at most one watch per node and mode, which all its targets share. After a reconnection, the targets set all watches again.
- * ZooKeeper's client sets the persistent ones again, too, but ignores it if a busy server refuses that. To remove a watch, the registry
- * removes all watches of this connection on the node, because the request that names one watcher leaves it on the server.
+ * <p>There is at most one watch per node and mode, which all its targets share. After a reconnection, the targets set
+ * all watches again. ZooKeeper's client sets the persistent ones again, too, but ignores it if a busy server refuses
+ * that. To remove a watch, the registry removes all watches of this connection on the node, because the request that
+ * names one watcher leaves it on the server.
  *
- * <p>Events go to the targets at the node and above it. A reply about a node waits while one of its targets has undelivered changes.
- * Confined to the event loop, except for {@link #process}.
+ * <p>Events go to the targets at the node and above it. A reply about a node waits while one of its targets has
+ * undelivered changes. Confined to the event loop, except for {@link #process}.
  */
 final class WatchRegistry implements Watcher {
 
@@ -232,7 +233,10 @@ final class WatchRegistry implements Watcher {
         });
     }
 
-    /** Repeats a removal that the server was too busy for, unless the node has new targets, whose watches it would remove. */
+    /**
+     * Repeats a removal that the server was too busy for, unless the node has new targets, whose watches it would
+     * remove.
+     */
     private void removeAgain(String path) {
         if (removing.contains(path) && !nodes.containsKey(path) && dispatcher.isConnected()) {
             remove(path);
@@ -274,7 +278,8 @@ final class WatchRegistry implements Watcher {
     }
 
     /**
-     * Runs the completion of a commit as soon as all batches about its nodes, and all batches of earlier revisions, are delivered.
+     * Runs the completion of a commit as soon as all batches about its nodes, and all batches of earlier revisions, are
+     * delivered.
      */
     void afterCommit(Collection<String> paths, long revision, Runnable completion) {
         Set<Target> due = unsettledAt(paths);
@@ -305,7 +310,9 @@ final class WatchRegistry implements Watcher {
         }
     }
 
-    /** Returns the unsettled targets that watch one of the nodes. Follows each path, because there may be many targets. */
+    /**
+     * Returns the unsettled targets that watch one of the nodes. Follows each path, because there may be many targets.
+     */
     private Set<Target> unsettledAt(Collection<String> paths) {
         Set<Target> due = new LinkedHashSet<>();
         if (unsettled.isEmpty()) {

@@ -17,16 +17,17 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Apache ZooKeeper as a backend.
  *
- * <p>Every session has a Curator client of its own, so that its entries, watches and connection end together. A session is never
- * replaced: once the servers have ended it, it stays expired.
+ * <p>Every session has a Curator client of its own, so that its entries, watches and connection end together. A session
+ * is never replaced: once the servers have ended it, it stays expired.
  *
- * <p>Values are stored unchanged as the data of nodes, so that other tools can read them. A revision is a zxid. The adapter keeps
- * nodes of its own below {@code /quorate} in its namespace, and creates them with the first session. Servers of version 3.9 or newer
- * report the revisions of events. Older ones, from 3.6 on, cost some more requests.
+ * <p>Values are stored unchanged as the data of nodes, so that other tools can read them. A revision is a zxid. The
+ * adapter keeps nodes of its own below {@code /quorate} in its namespace, and creates them with the first session.
+ * Servers of version 3.9 or newer report the revisions of events. Older ones, from 3.6 on, cost some more requests.
  *
- * <p>If another tool deletes an entry and creates it again, {@code Unchanged} guards and expected revisions may accept the new entry,
- * because ZooKeeper cannot distinguish the two. This does not happen with entries that only Quorate changes, unless an operator deletes
- * the nodes below {@code /quorate}. The adapter then creates these nodes again. Leases remain valid.
+ * <p>If another tool deletes an entry and creates it again, {@code Unchanged} guards and expected revisions may accept
+ * the new entry, because ZooKeeper cannot distinguish the two. This does not happen with entries that only Quorate
+ * changes, unless an operator deletes the nodes below {@code /quorate}. The adapter then creates these nodes again.
+ * Leases remain valid.
  *
  * <p>Thread-safe.
  */
@@ -84,8 +85,8 @@ public final class ZooKeeperBackend implements Backend {
     /**
      * {@inheritDoc}
      *
-     * <p>The backend sends each server of the connect string the four-letter word {@code srvr}, which servers allow by default. The
-     * epoch is that of the newest zxid of the server.
+     * <p>The backend sends each server of the connect string the four-letter word {@code srvr}, which servers allow by
+     * default. The epoch is that of the newest zxid of the server.
      */
     @Override
     public CompletableFuture<BackendView> describe() {

@@ -5,9 +5,9 @@ import static io.quorate.internal.Printable.printable;
 import com.google.common.collect.ImmutableSortedMap;
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;
+import io.quorate.internal.Durations;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendProvider;
-import io.quorate.internal.Durations;
 import java.net.URI;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -24,10 +24,11 @@ import org.jspecify.annotations.Nullable;
  * Creates ZooKeeper backends from URIs of the form
  * {@code zookeeper://host1:2181,host2:2181/namespace?connectionTimeout=5s}.
  *
- * <p>Write an IPv6 address in brackets. The namespace is optional. It follows the last server and applies to all of them. Write delimiters in it, such as a comma,
- * as percent escapes. The parameters are {@code connectionTimeout}, {@code minSessionTimeout} and {@code maxSessionTimeout},
- * with durations such as {@code 500ms}, {@code 5s}, {@code 2m} or {@code PT5S}. A URI with credentials is refused, because URIs
- * end up in logs: use {@link ZooKeeperOptions.Builder#authentication}.
+ * <p>Write an IPv6 address in brackets. The namespace is optional. It follows the last server and applies to all of
+ * them. Write delimiters in it, such as a comma, as percent escapes. The parameters are {@code connectionTimeout},
+ * {@code minSessionTimeout} and {@code maxSessionTimeout}, with durations such as {@code 500ms}, {@code 5s}, {@code 2m}
+ * or {@code PT5S}. A URI with credentials is refused, because URIs end up in logs: use
+ * {@link ZooKeeperOptions.Builder#authentication}.
  */
 public final class ZooKeeperBackendProvider implements BackendProvider {
 
@@ -87,8 +88,8 @@ public final class ZooKeeperBackendProvider implements BackendProvider {
     }
 
     /**
-     * Reads the namespace. Refuses a delimiter that is not escaped, because it is almost always a misplaced part of the URI, such
-     * as a second server, a port or a parameter.
+     * Reads the namespace. Refuses a delimiter that is not escaped, because it is almost always a misplaced part of the
+     * URI, such as a second server, a port or a parameter.
      */
     private static Key namespace(URI uri) {
         String raw = uri.getRawPath();

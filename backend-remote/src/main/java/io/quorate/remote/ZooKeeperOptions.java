@@ -6,9 +6,9 @@ import com.google.common.base.Joiner;
 import com.google.common.net.HostAndPort;
 import io.quorate.Bytes;
 import io.quorate.Key;
+import io.quorate.internal.Printable;
 import io.quorate.spi.Capabilities;
 import io.quorate.spi.Ticker;
-import io.quorate.internal.Printable;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -30,7 +30,9 @@ public final class ZooKeeperOptions {
     /** The default of {@link #connectionTimeout()}: 10 seconds. */
     public static final Duration DEFAULT_CONNECTION_TIMEOUT = Duration.ofSeconds(10);
 
-    /** The default of {@link #maxRequestBytes()}: ZooKeeper's own default limit of 1 MiB, less a reserve for headers. */
+    /**
+     * The default of {@link #maxRequestBytes()}: ZooKeeper's own default limit of 1 MiB, less a reserve for headers.
+     */
     public static final int DEFAULT_MAX_REQUEST_BYTES = 1024 * 1024 - 16 * 1024;
 
     private final List<HostAndPort> servers;
@@ -347,8 +349,9 @@ public final class ZooKeeperOptions {
         }
 
         /**
-         * Sets the key below which all entries of this backend are. Backends that share data must have the same namespace, because it also
-         * contains the nodes by which the adapter recognizes entries that were created again.
+         * Sets the key below which all entries of this backend are. Backends that share data must have the same
+         * namespace, because it also contains the nodes by which the adapter recognizes entries that were created
+         * again.
          */
         public Builder namespace(Key value) {
             this.namespace = value;
@@ -368,8 +371,9 @@ public final class ZooKeeperOptions {
         }
 
         /**
-         * Sets properties of ZooKeeper's client for this backend alone, such as TLS and SASL settings, named as in ZooKeeper's {@code
-         * ZKClientConfig}. Their values do not appear in logs or messages. A {@code jute.maxbuffer} below 320 MiB is ignored.
+         * Sets properties of ZooKeeper's client for this backend alone, such as TLS and SASL settings, named as in
+         * ZooKeeper's {@code ZKClientConfig}. Their values do not appear in logs or messages. A {@code jute.maxbuffer}
+         * below 320 MiB is ignored.
          */
         public Builder clientProperties(Map<String, String> value) {
             this.clientProperties = value;
@@ -389,23 +393,26 @@ public final class ZooKeeperOptions {
         }
 
         /**
-         * Sets the largest request, in bytes. It must not exceed the {@code jute.maxbuffer} of the servers. The paths of the entries
-         * that one session owns may take twice as much.
+         * Sets the largest request, in bytes. It must not exceed the {@code jute.maxbuffer} of the servers. The paths
+         * of the entries that one session owns may take twice as much.
          */
         public Builder maxRequestBytes(int value) {
             this.maxRequestBytes = value;
             return this;
         }
 
-        /** Sets the shortest session timeout that the servers grant; twice their {@code tickTime} unless they are configured otherwise. */
+        /**
+         * Sets the shortest session timeout that the servers grant; twice their {@code tickTime} unless they are
+         * configured otherwise.
+         */
         public Builder minSessionTimeout(Duration value) {
             this.minSessionTimeout = value;
             return this;
         }
 
         /**
-         * Sets the longest session timeout that the servers grant; twenty times their {@code tickTime} unless they are configured
-         * otherwise.
+         * Sets the longest session timeout that the servers grant; twenty times their {@code tickTime} unless they are
+         * configured otherwise.
          */
         public Builder maxSessionTimeout(Duration value) {
             this.maxSessionTimeout = value;
@@ -413,9 +420,10 @@ public final class ZooKeeperOptions {
         }
 
         /**
-         * Sets the source of the builder of each session's Curator client. Choose connection, ensemble, authentication and thread
-         * factory there. The adapter sets what it relies on afterwards: timeouts, retry policy, no read-only mode, no ensemble
-         * tracker. For the questions about the status of the servers, it takes the {@code ZKClientConfig} of one more builder.
+         * Sets the source of the builder of each session's Curator client. Choose connection, ensemble, authentication
+         * and thread factory there. The adapter sets what it relies on afterwards: timeouts, retry policy, no read-only
+         * mode, no ensemble tracker. For the questions about the status of the servers, it takes the
+         * {@code ZKClientConfig} of one more builder.
          */
         public Builder curator(Supplier<CuratorFrameworkFactory.Builder> value) {
             this.curator = value;

@@ -16,10 +16,11 @@ import io.quorate.SessionExpiredException;
 import io.quorate.SessionId;
 import io.quorate.Subscription;
 import io.quorate.TooLargeException;
+import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.Capabilities;
+import io.quorate.spi.EventLoop;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
-import io.quorate.spi.EventLoop;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.SessionState;
@@ -29,7 +30,6 @@ import io.quorate.spi.Ticket;
 import io.quorate.spi.TicketName;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchListener;
-import io.quorate.internal.EscapingLogger;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -45,10 +45,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * A session on ZooKeeper. Checks the arguments of operations, passes the operations to the event loop, and follows the connection.
+ * A session on ZooKeeper. Checks the arguments of operations, passes the operations to the event loop, and follows the
+ * connection.
  *
- * <p>The event loop owns all state except the volatile fields. A separate thread closes the connection, because it has to wait for a reply and
- * for ZooKeeper's threads.
+ * <p>The event loop owns all state except the volatile fields. A separate thread closes the connection, because it has
+ * to wait for a reply and for ZooKeeper's threads.
  */
 final class ZooKeeperSession implements Session {
 
@@ -84,7 +85,12 @@ final class ZooKeeperSession implements Session {
         this.connection = connection;
         this.closeTimeout = closeTimeout;
         this.lostCheck = new LostSessionCheck(
-                context.eventLoop(), context.ticker(), options.timeout(), servers, context.renewal()::revision, this::lost);
+                context.eventLoop(),
+                context.ticker(),
+                options.timeout(),
+                servers,
+                context.renewal()::revision,
+                this::lost);
         this.whenEnded = whenEnded;
     }
 
@@ -377,7 +383,8 @@ final class ZooKeeperSession implements Session {
         }
         // Published before the servers are notified: they pass the session's locks to others before they answer.
         publish(SessionState.CLOSED);
-        closeConnection(() -> context.eventLoop().post(() -> end(SessionState.CLOSED, new SessionClosedException(id()))));
+        closeConnection(
+                () -> context.eventLoop().post(() -> end(SessionState.CLOSED, new SessionClosedException(id()))));
     }
 
     private void closeConnection(Runnable then) {

@@ -1,6 +1,4 @@
-/**
- * The backend for Apache ZooKeeper, through Curator Framework.
- */
+/** The backend for Apache ZooKeeper, through Curator Framework. */
 @NullMarked
 package io.quorate.remote;
 

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * A leader that loses contact with the servers sees its leadership end before they give it to another candidate. The test waits until the
- * session really expires.
+ * A leader that loses contact with the servers sees its leadership end before they give it to another candidate. The
+ * test waits until the session really expires.
  */
 final class LeaderExpiryTest {
 

@@ -11,8 +11,8 @@ import io.quorate.OutcomeUnknownException;
 import io.quorate.Quorate;
 import io.quorate.QuorateOptions;
 import io.quorate.TimeoutExceededException;
-import io.quorate.lock.DistributedLock;
 import io.quorate.lease.LockLease;
+import io.quorate.lock.DistributedLock;
 import io.quorate.remote.testing.Frame;
 import io.quorate.remote.testing.ZooKeeperProxy;
 import io.quorate.remote.testing.ZooKeeperServers;
@@ -30,10 +30,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Every operation ends within its time limit and reports the reason, even if the servers fail. The attempt leaves nothing behind, not even if
- * its requests reach the servers later.
+ * Every operation ends within its time limit and reports the reason, even if the servers fail. The attempt leaves
+ * nothing behind, not even if its requests reach the servers later.
  *
- * <p>The output shows that operations end within a few milliseconds of their limit. The assertions allow more, for busy machines.
+ * <p>The output shows that operations end within a few milliseconds of their limit. The assertions allow more, for busy
+ * machines.
  */
 final class LockDeadlinesTest {
 
@@ -224,7 +225,10 @@ final class LockDeadlinesTest {
         assertThat(end.elapsed()).isBetween(LIMIT, end.limit());
     }
 
-    /** Waits for the answer to a later operation of the session, which arrives after those to all requests of the attempt. */
+    /**
+     * Waits for the answer to a later operation of the session, which arrives after those to all requests of the
+     * attempt.
+     */
     private void expectNothingLeft() throws Exception {
         await().until(() -> client.session().get(10, TimeUnit.SECONDS).state() == SessionState.CONNECTED);
         assertThat(client.get(Key.of("/nothing"))).isEmpty();

@@ -31,8 +31,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * A holder that loses contact with the servers sees its lease end before they give the lock to another client. The test waits until the
- * session really expires.
+ * A holder that loses contact with the servers sees its lease end before they give the lock to another client. The test
+ * waits until the session really expires.
  */
 final class LockExpiryTest {
 
@@ -124,7 +124,10 @@ final class LockExpiryTest {
                 QuorateOptions.builder().sessionTimeout(sessionTimeout).build());
     }
 
-    /** The same, for comparison, with a mutex whose holder stops when Curator reports that the session is lost; see {@link #SESSION}. */
+    /**
+     * The same, for comparison, with a mutex whose holder stops when Curator reports that the session is lost; see
+     * {@link #SESSION}.
+     */
     @Test
     void holderOfCuratorsMutexWhoWaitsForTheLossIsMeasured() throws Exception {
         try (CuratorFramework a = curator(proxy.connectString(), SESSION);

@@ -26,9 +26,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Threads of two clients that take one lock in turn and count what they do under it, in two ways: a number in the backend, written under
- * the guard of the lease together with a key named by the token, and a number in this process that is read and written in two steps, each
- * through a {@link FencingGate}.
+ * Threads of two clients that take one lock in turn and count what they do under it, in two ways: a number in the
+ * backend, written under the guard of the lease together with a key named by the token, and a number in this process
+ * that is read and written in two steps, each through a {@link FencingGate}.
  *
  * <p>The keys are the trail by which increments are judged whose fate the client was not told.
  */
@@ -102,7 +102,8 @@ final class LockHammer implements AutoCloseable {
     }
 
     /**
-     * Checks a grant if the lease is still held now. The previous lease must then be lost, and must have a smaller token.
+     * Checks a grant if the lease is still held now. The previous lease must then be lost, and must have a smaller
+     * token.
      */
     private synchronized void noteGrant(LockLease lease) {
         if (!lease.isHeld()) {

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
 import io.quorate.QuorateOptions;
-import io.quorate.lock.DistributedLock;
 import io.quorate.lease.LockLease;
+import io.quorate.lock.DistributedLock;
 import io.quorate.remote.testing.ZooKeeperServers;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,8 +19,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * A lock continues when ZooKeeper's counter of sequential nodes, which has 32 bits, reaches its end. The server then assigns the largest
- * number again and again, so that the numbers no longer determine the order.
+ * A lock continues when ZooKeeper's counter of sequential nodes, which has 32 bits, reaches its end. The server then
+ * assigns the largest number again and again, so that the numbers no longer determine the order.
  */
 final class LockSequenceTest {
 

@@ -18,7 +18,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Sessions of both kinds on one embedded ensemble. They come alternately from the process itself and over the ZooKeeper port. */
+/**
+ * Sessions of both kinds on one embedded ensemble. They come alternately from the process itself and over the ZooKeeper
+ * port.
+ */
 final class MixedFixture extends ZooKeeperFixture {
 
     private final PortServers servers;

@@ -5,7 +5,8 @@ import io.quorate.spi.testing.BackendFixture;
 /**
  * Runs a contract suite on the ZooKeeper port of an embedded ensemble of three.
  *
- * <p>All suites for this backend can run on it. The gate runs one, because most of them wait for timeouts of ZooKeeper's client.
+ * <p>All suites for this backend can run on it. The gate runs one, because most of them wait for timeouts of
+ * ZooKeeper's client.
  */
 interface OnPort extends BackendFixture.Factory {
 

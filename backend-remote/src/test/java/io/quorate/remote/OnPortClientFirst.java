@@ -2,7 +2,9 @@ package io.quorate.remote;
 
 import io.quorate.spi.testing.BackendFixture;
 
-/** Runs a contract suite like {@link OnMixedClients}, but the first client of each test comes over the ZooKeeper port. */
+/**
+ * Runs a contract suite like {@link OnMixedClients}, but the first client of each test comes over the ZooKeeper port.
+ */
 interface OnPortClientFirst extends BackendFixture.Factory {
 
     @Override

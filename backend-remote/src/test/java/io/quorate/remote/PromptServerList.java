@@ -6,8 +6,8 @@ import org.apache.zookeeper.client.HostProvider;
 import org.apache.zookeeper.client.StaticHostProvider;
 
 /**
- * Lets a client of ZooKeeper reconnect at once. It otherwise sleeps for up to a second after each lost connection, and for a second after it has tried all
- * servers, and each test with a fault would wait for that.
+ * Lets a client of ZooKeeper reconnect at once. It otherwise sleeps for up to a second after each lost connection, and
+ * for a second after it has tried all servers, and each test with a fault would wait for that.
  */
 final class PromptServerList implements HostProvider {
 

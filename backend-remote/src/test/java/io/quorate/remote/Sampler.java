@@ -5,7 +5,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** Asks over and over, some ten thousand times a second, on a thread of its own, and remembers when the answer was last yes. */
+/**
+ * Asks over and over, some ten thousand times a second, on a thread of its own, and remembers when the answer was last
+ * yes.
+ */
 final class Sampler implements AutoCloseable {
 
     private final AtomicBoolean ended = new AtomicBoolean();

@@ -6,7 +6,10 @@ import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.Map;
 
-/** ZooKeeper servers for all tests of a process, each of which works below a node of its own. They stop with the process. */
+/**
+ * ZooKeeper servers for all tests of a process, each of which works below a node of its own. They stop with the
+ * process.
+ */
 final class SharedServers {
 
     private static final Map<Integer, ZooKeeperServers> SERVERS = new HashMap<>();

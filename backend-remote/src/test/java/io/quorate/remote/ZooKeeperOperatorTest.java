@@ -76,7 +76,9 @@ final class ZooKeeperOperatorTest {
         }
     }
 
-    /** The servers release what the session owned before they answer, and a holder must not believe himself one by then. */
+    /**
+     * The servers release what the session owned before they answer, and a holder must not believe himself one by then.
+     */
     @Test
     void sessionIsOverForItselfBeforeItsEntriesAreGoneForOthers() {
         ZooKeeperBackend backend = backend(config("end"));
@@ -125,7 +127,10 @@ final class ZooKeeperOperatorTest {
                 .matches(CommitFailedException.Reason.PARENT_IS_OWNED::isReasonOf, "PARENT_IS_OWNED");
     }
 
-    /** The session creates a node again if it writes at the same moment, for example to watch its ticket. An operator then repeats the command. */
+    /**
+     * The session creates a node again if it writes at the same moment, for example to watch its ticket. An operator
+     * then repeats the command.
+     */
     private void deleteNodesOfTheAdapter(String path) throws Exception {
         ZooKeeper raw = raw();
         for (boolean deleted = false; !deleted; ) {

@@ -12,7 +12,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
- * The least that a log of {@link BareMessages} can do: one thread writes all waiting messages to the RAM disk, forces them, and reports them.
+ * The least that a log of {@link BareMessages} can do: one thread writes all waiting messages to the RAM disk, forces
+ * them, and reports them.
  *
  * <p>A durable system needs such a thread, because a slow disk must not keep it from reading heartbeats.
  */

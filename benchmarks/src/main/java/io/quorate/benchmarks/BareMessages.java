@@ -20,11 +20,13 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Three processes that exchange the messages of a replicated write and do nothing else, which shows the least that a member of ZAB or Raft needs.
+ * Three processes that exchange the messages of a replicated write and do nothing else, which shows the least that a
+ * member of ZAB or Raft needs.
  *
- * <p>A client in a follower's process sends a request to the leader. The leader proposes it to both followers, and tells both that it is committed
- * once two members have it. A process that reads several messages at once answers them with one write. With a {@link BareLog}, a member has a
- * proposal only when it has forced it. Then the leader also acknowledges its own copy, as Quorate's does, and a follower with both copies needs no commit.
+ * <p>A client in a follower's process sends a request to the leader. The leader proposes it to both followers, and
+ * tells both that it is committed once two members have it. A process that reads several messages at once answers them
+ * with one write. With a {@link BareLog}, a member has a proposal only when it has forced it. Then the leader also
+ * acknowledges its own copy, as Quorate's does, and a follower with both copies needs no commit.
  */
 final class BareMessages implements Service, Client {
 
@@ -59,7 +61,10 @@ final class BareMessages implements Service, Client {
         toLeader = new Follower(port, logs, client -> committed[client].release()).toLeader;
     }
 
-    /** Runs the leader or a follower without clients. The arguments are the role, the leader's port, and whether it has a log. */
+    /**
+     * Runs the leader or a follower without clients. The arguments are the role, the leader's port, and whether it has
+     * a log.
+     */
     public static void main(String[] args) throws IOException {
         int port = Integer.parseInt(args[1]);
         boolean logs = Boolean.parseBoolean(args[2]);
@@ -76,7 +81,10 @@ final class BareMessages implements Service, Client {
         private final Socket[] followers = new Socket[FOLLOWERS];
         private final @Nullable BareLog log;
 
-        /** The number of proposals that each member has. The leader is the last one, and has all of them unless it keeps a log. */
+        /**
+         * The number of proposals that each member has. The leader is the last one, and has all of them unless it keeps
+         * a log.
+         */
         private final long[] copies = new long[FOLLOWERS + 1];
 
         private long acknowledged;

@@ -18,23 +18,28 @@ import java.util.stream.Collectors;
 /**
  * Measures Quorate and its peers, and writes the figures into the page.
  *
- * <p>Arguments are names of rows and of subjects; without them all are measured and the page is written. {@code --rounds=N}, {@code --warm-up=PERCENT} and
- * {@code --seconds=N} change how long it takes.
+ * <p>Arguments are names of rows and of subjects; without them all are measured and the page is written.
+ * {@code --rounds=N}, {@code --warm-up=PERCENT} and {@code --seconds=N} change how long it takes.
  *
- * <p>The speed of a shared machine changes from minute to minute. So the subjects of a section all start and warm up first, and then take short turns. While
- * one runs a load, the others are idle.
+ * <p>The speed of a shared machine changes from minute to minute. So the subjects of a section all start and warm up
+ * first, and then take short turns. While one runs a load, the others are idle.
  */
 public final class Benchmarks {
 
     private static final Path PAGE = Path.of("docs", "benchmarks.md");
     private static final Path CHART = Path.of("docs", "benchmarks.svg");
 
-    /** How often the warm-up passes through all loads, so that the compiler has seen each of them before it finishes. */
+    /**
+     * How often the warm-up passes through all loads, so that the compiler has seen each of them before it finishes.
+     */
     private static final int WARM_UP_PASSES = 4;
 
     private static final int FLOOR_WARM_UP_SECONDS = 20;
 
-    /** How many times as long the rows of growth run. In a short round, a member with a large state would finish its snapshots during the pause that follows. */
+    /**
+     * How many times as long the rows of growth run. In a short round, a member with a large state would finish its
+     * snapshots during the pause that follows.
+     */
     private static final int GROWTH_FACTOR = 6;
 
     private final Results results = new Results();

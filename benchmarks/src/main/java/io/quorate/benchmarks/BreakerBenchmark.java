@@ -18,7 +18,9 @@ import org.openjdk.jmh.runner.Runner;
 import org.openjdk.jmh.runner.RunnerException;
 import org.openjdk.jmh.runner.options.OptionsBuilder;
 
-/** A call that does almost nothing, through a closed breaker that all threads share. Both breakers have their defaults. */
+/**
+ * A call that does almost nothing, through a closed breaker that all threads share. Both breakers have their defaults.
+ */
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 @Warmup(iterations = 2, time = 1)

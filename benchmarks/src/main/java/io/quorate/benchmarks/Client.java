@@ -9,7 +9,10 @@ interface Client extends AutoCloseable {
     /** The size of a written value in bytes. */
     int VALUE_SIZE = 100;
 
-    /** Returns an operation that acquires a lock, calls a function while it holds the lock, releases it, and returns the function's result. */
+    /**
+     * Returns an operation that acquires a lock, calls a function while it holds the lock, releases it, and returns the
+     * function's result.
+     */
     Load.Operation lock(String name, BooleanSupplier whileHeld);
 
     /** Replaces a value of {@value #VALUE_SIZE} bytes and waits until the write is acknowledged. */

@@ -11,7 +11,10 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.locks.LockSupport;
 
-/** Stands between clients and a server, and passes on what it receives half a millisecond later. A round trip takes a millisecond more. */
+/**
+ * Stands between clients and a server, and passes on what it receives half a millisecond later. A round trip takes a
+ * millisecond more.
+ */
 final class Delay {
 
     private static final long NANOS = 500_000;

@@ -23,7 +23,9 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** Hazelcast members with the CP subsystem, in memory. This process, with the clients, has one of them, which follows. */
+/**
+ * Hazelcast members with the CP subsystem, in memory. This process, with the clients, has one of them, which follows.
+ */
 final class HazelcastMembers implements Service {
 
     /** With the default of 100, a member refuses further writes, and their callers send them again after a pause. */

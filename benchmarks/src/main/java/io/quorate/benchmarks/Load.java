@@ -79,7 +79,8 @@ final class Load {
     /**
      * One thread keeps up to a number of operations in flight.
      *
-     * <p>It continues when half of them are done. If each completion woke it, the row would measure how often the operating system switches threads.
+     * <p>It continues when half of them are done. If each completion woke it, the row would measure how often the
+     * operating system switches threads.
      */
     static Figure inFlight(int most, double seconds, Callable<? extends CompletableFuture<?>> operation)
             throws Exception {
@@ -142,10 +143,11 @@ final class Load {
     }
 
     /**
-     * Kills the leader while a client writes, and returns the longest time in milliseconds between two acknowledged writes after that.
+     * Kills the leader while a client writes, and returns the longest time in milliseconds between two acknowledged
+     * writes after that.
      *
-     * <p>The client repeats a write that fails, or that is not acknowledged within {@value #REPEAT_MILLIS} ms: some systems forget writes that a
-     * dead leader has accepted.
+     * <p>The client repeats a write that fails, or that is not acknowledged within {@value #REPEAT_MILLIS} ms: some
+     * systems forget writes that a dead leader has accepted.
      */
     static Figure gap(Client client, Process leader) throws Exception {
         leader.destroyForcibly();

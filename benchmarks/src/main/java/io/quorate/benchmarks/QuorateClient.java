@@ -4,8 +4,8 @@ import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.lock.DistributedLock;
 import io.quorate.lease.LockLease;
+import io.quorate.lock.DistributedLock;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 

@@ -103,7 +103,10 @@ final class Report {
                 Results.format(results.median(subject, row, Figure::cpuMicros)));
     }
 
-    /** Returns how many times better Quorate is than a peer in each round, or which part of its speed it keeps in a larger state. */
+    /**
+     * Returns how many times better Quorate is than a peer in each round, or which part of its speed it keeps in a
+     * larger state.
+     */
     private double[] ratios(Section section, Subject subject, Row row) {
         Subject first = section.subjects().get(0);
         double[] figures = results.rounds(subject, row, Figure::value);

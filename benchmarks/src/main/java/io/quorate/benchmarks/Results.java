@@ -53,7 +53,10 @@ final class Results {
         return sorted.length == 0 ? Double.NaN : (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
     }
 
-    /** Divides each figure by that of the same round, in which the machine had about the same speed. Returns nothing if one side has lost a round. */
+    /**
+     * Divides each figure by that of the same round, in which the machine had about the same speed. Returns nothing if
+     * one side has lost a round.
+     */
     static double[] ratios(double[] dividends, double[] divisors) {
         return IntStream.range(0, dividends.length == divisors.length ? dividends.length : 0)
                 .mapToDouble(round -> dividends[round] / divisors[round])

@@ -27,7 +27,8 @@ import java.util.Set;
  *
  * @param title its heading
  * @param note the text below the heading
- * @param warmUpSeconds how long each subject runs its loads before the first round; 0 if each measurement needs a fresh process instead
+ * @param warmUpSeconds how long each subject runs its loads before the first round; 0 if each measurement needs a fresh
+ *     process instead
  * @param subjects the systems; the table compares the others with the first one
  * @param rows the quantities
  */

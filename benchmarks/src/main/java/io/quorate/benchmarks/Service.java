@@ -14,7 +14,10 @@ interface Service extends AutoCloseable {
         throw new UnsupportedOperationException("it is no quorum of Quorate");
     }
 
-    /** Returns whether a member that serves the clients has become the leader. That would save them a round trip, and spoil the comparison. */
+    /**
+     * Returns whether a member that serves the clients has become the leader. That would save them a round trip, and
+     * spoil the comparison.
+     */
     default boolean leaderServesClients() throws Exception {
         return false;
     }

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Measures one subject, in a process of its own. The members keep running between the measurements.
  *
- * <p>The argument is the subject. Each line of the input names a row and the seconds of its load. The worker answers with {@value #FIGURE} and the figure.
- * After a failure, it answers with {@value #FAILED} and the reason, and ends.
+ * <p>The argument is the subject. Each line of the input names a row and the seconds of its load. The worker answers
+ * with {@value #FIGURE} and the figure. After a failure, it answers with {@value #FAILED} and the reason, and ends.
  */
 final class Worker {
 
@@ -155,8 +155,8 @@ final class Worker {
     }
 
     /**
-     * Returns the mean of many measurements with writes between them. A system may keep recent writes in memory and drop them again, so a single measurement
-     * would depend on its moment.
+     * Returns the mean of many measurements with writes between them. A system may keep recent writes in memory and
+     * drop them again, so a single measurement would depend on its moment.
      */
     private static double usedHeap(Client client) throws InterruptedException {
         write(client, WRITES_TO_FILL_LOG);

@@ -1,5 +1,6 @@
 /**
- * Compares Quorate with other systems. {@code Benchmarks} starts a {@code Worker} for each subject and writes the page with the figures.
+ * Compares Quorate with other systems. {@code Benchmarks} starts a {@code Worker} for each subject and writes the page
+ * with the figures.
  */
 @NullMarked
 package io.quorate.benchmarks;

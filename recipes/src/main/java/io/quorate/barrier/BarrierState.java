@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The tickets of a barrier and its latest round, as they were at one revision. From this state alone, each party decides what to do next.
+ * The tickets of a barrier and its latest round, as they were at one revision. From this state alone, each party
+ * decides what to do next.
  *
  * @param revision the revision of the state
  * @param roundRevision the revision at which the round was last changed

@@ -11,8 +11,9 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A latch between processes: it opens when each of its parts has been counted down. A latch with one part is a gate.
  *
- * <p>A part has a name and counts once, however often and by whichever client it is counted down. The backend keeps the parts until
- * {@link #reset()}, also after their clients have ended. A client that restarts therefore sees in {@link #countedParts()} what is done.
+ * <p>A part has a name and counts once, however often and by whichever client it is counted down. The backend keeps the
+ * parts until {@link #reset()}, also after their clients have ended. A client that restarts therefore sees in
+ * {@link #countedParts()} what is done.
  *
  * <p>Safe for use by many threads. Blocking methods throw {@link IllegalStateException} on an event loop.
  */
@@ -25,7 +26,8 @@ public interface DistributedLatch {
     String name();
 
     /**
-     * Counts a part down, and waits for the confirmation at most for the operation timeout. Does nothing if the part has been counted.
+     * Counts a part down, and waits for the confirmation at most for the operation timeout. Does nothing if the part
+     * has been counted.
      *
      * @param part one key segment, such as {@code part-3}
      * @throws InvalidKeyException if the name of the part breaks the grammar of keys
@@ -35,12 +37,14 @@ public interface DistributedLatch {
      */
     void countDown(String part) throws InterruptedException;
 
-    /** Counts a part down without blocking, as {@link #countDown} does. The future completes on the callback executor. */
+    /**
+     * Counts a part down without blocking, as {@link #countDown} does. The future completes on the callback executor.
+     */
     CompletableFuture<Void> countDownAsync(String part);
 
     /**
-     * Waits until all parts have been counted, at most for the given time. Returns at once if they have been. Reset the latch only when no
-     * client waits any more: one that is late finds it closed.
+     * Waits until all parts have been counted, at most for the given time. Returns at once if they have been. Reset the
+     * latch only when no client waits any more: one that is late finds it closed.
      *
      * @throws TimeoutExceededException if the time is over; the message says how many parts are missing
      * @throws IllegalStateException if the client is closed
@@ -73,7 +77,8 @@ public interface DistributedLatch {
     CompletableFuture<SortedSet<String>> countedPartsAsync();
 
     /**
-     * Removes all parts, so that the latch is closed and can be used again. Waits for the confirmation at most for the operation timeout.
+     * Removes all parts, so that the latch is closed and can be used again. Waits for the confirmation at most for the
+     * operation timeout.
      *
      * @throws BackendUnavailableException if no session could be opened
      * @throws OutcomeUnknownException if there was no confirmation; read {@link #missing()} before you try again

@@ -1,20 +1,20 @@
 package io.quorate.barrier;
-import io.quorate.Watcher;
-import io.quorate.recipe.RecipeKeys;
-import io.quorate.recipe.Projection;
-import io.quorate.Bytes;
 
 import static io.quorate.internal.Printable.printable;
 
+import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.CommitFailedException.Reason;
 import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.QuorateException;
 import io.quorate.TimeoutExceededException;
-import io.quorate.recipe.RecipeContext;
-import io.quorate.recipe.Failures;
+import io.quorate.Watcher;
 import io.quorate.recipe.CachingWatcher;
+import io.quorate.recipe.Failures;
+import io.quorate.recipe.Projection;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.RecipeKeys;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
@@ -65,7 +65,10 @@ public final class EntryLatch implements DistributedLatch {
     @Override
     public void countDown(String part) throws InterruptedException {
         Commit counting = counting(part);
-        context.awaitChange("counting down '" + part + "' of " + this, "count it down again, because it counts once", () -> committing(counting));
+        context.awaitChange(
+                "counting down '" + part + "' of " + this,
+                "count it down again, because it counts once",
+                () -> committing(counting));
     }
 
     @Override
@@ -74,7 +77,9 @@ public final class EntryLatch implements DistributedLatch {
     }
 
     private Commit counting(String part) {
-        return Commit.builder().create(root.child(part), Bytes.utf8(context.ownerName())).build();
+        return Commit.builder()
+                .create(root.child(part), Bytes.utf8(context.ownerName()))
+                .build();
     }
 
     private CompletableFuture<Void> committing(Commit counting) {
@@ -165,7 +170,8 @@ public final class EntryLatch implements DistributedLatch {
 
     @Override
     public void reset() throws InterruptedException {
-        context.awaitChange("resetting " + this, "read how many parts are missing before you try again", this::resetting);
+        context.awaitChange(
+                "resetting " + this, "read how many parts are missing before you try again", this::resetting);
     }
 
     @Override
@@ -174,12 +180,13 @@ public final class EntryLatch implements DistributedLatch {
     }
 
     private CompletableFuture<Void> resetting() {
-        return context.call(session -> reset(session, 0).thenCompose(done -> RecipeKeys.removeEmptyAbove(session, root)));
+        return context.call(
+                session -> reset(session, 0).thenCompose(done -> RecipeKeys.removeEmptyAbove(session, root)));
     }
 
     /**
-     * Deletes all parts and the key above them with one commit, which fails if there are other parts by then. Clients that use too many names can
-     * create more parts than fit into one commit; it takes several then.
+     * Deletes all parts and the key above them with one commit, which fails if there are other parts by then. Clients
+     * that use too many names can create more parts than fit into one commit; it takes several then.
      *
      * @param refusals the number of commits so far that found children which the listing did not show
      */

@@ -19,9 +19,10 @@ import java.util.regex.Pattern;
 /**
  * Keeps a process that restarts from counting twice while the ticket of its old session still exists.
  *
- * <p>Two tickets with the same owner name and different sessions may also belong to two living processes. So the earlier ticket is not removed.
- * Its party is asked for a sign of life, and no round begins with it before it has answered or its session has ended. The label of a ticket
- * contains hashes of the name and the session, so that a party without a namesake reads no values.
+ * <p>Two tickets with the same owner name and different sessions may also belong to two living processes. So the
+ * earlier ticket is not removed. Its party is asked for a sign of life, and no round begins with it before it has
+ * answered or its session has ended. The label of a ticket contains hashes of the name and the session, so that a party
+ * without a namesake reads no values.
  */
 final class Namesakes {
 

@@ -1,5 +1,4 @@
 package io.quorate.barrier;
-import io.quorate.recipe.Listeners;
 
 import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
@@ -17,11 +16,12 @@ import io.quorate.SessionExpiredException;
 import io.quorate.Subscription;
 import io.quorate.TimeoutExceededException;
 import io.quorate.recipe.Backoff;
-import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.Failures;
+import io.quorate.recipe.Listeners;
 import io.quorate.recipe.PersistentWatch;
-import io.quorate.recipe.Timer;
+import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.SerialExecutor;
+import io.quorate.recipe.Timer;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.Ticket;
@@ -38,18 +38,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * One party of a barrier, from its arrival until it has left.
  *
- * <p>A party takes a ticket. If that completes a round, it opens the round at once. If others have to arrive first, it {@linkplain QuietWait waits
- * quietly} for that. Otherwise it watches the queue, and so does each party that has entered. After each change it decides from the state alone what
- * to do next, and has at most one commit under way. Two commits decide for all:
+ * <p>A party takes a ticket. If that completes a round, it opens the round at once. If others have to arrive first, it
+ * {@linkplain QuietWait waits quietly} for that. Otherwise it watches the queue, and so does each party that has
+ * entered. After each change it decides from the state alone what to do next, and has at most one commit under way. Two
+ * commits decide for all:
  *
  * <ul>
- *   <li>The last party to arrive opens the round, and the last one to end its work closes it. Both commits change the value of the queue on
- *       condition that the tickets of all parties exist.
+ *   <li>The last party to arrive opens the round, and the last one to end its work closes it. Both commits change the
+ *       value of the queue on condition that the tickets of all parties exist.
  *   <li>A party that gives up deletes its ticket on condition that the value of the queue has not changed.
  * </ul>
  *
- * So if one party gives up, no other can enter or leave with it, and if the others have done so, it has as well. A ticket that is missing from an
- * open round breaks the round, whatever the reason.
+ * So if one party gives up, no other can enter or leave with it, and if the others have done so, it has as well. A
+ * ticket that is missing from an open round breaks the round, whatever the reason.
  */
 final class Party implements Arrival, PersistentWatch.Listener {
 
@@ -162,7 +163,11 @@ final class Party implements Arrival, PersistentWatch.Listener {
     public void leave(Duration limitOfLeaving) throws InterruptedException {
         context.ensureNotInEventLoop();
         try {
-            context.awaitChange("leaving " + barrier, "do not rely on what the others did in this round", limitOfLeaving, () -> beginToLeave(limitOfLeaving));
+            context.awaitChange(
+                    "leaving " + barrier,
+                    "do not rely on what the others did in this round",
+                    limitOfLeaving,
+                    () -> beginToLeave(limitOfLeaving));
         } catch (InterruptedException e) {
             // The interrupt may have come before this party began to leave.
             abandon();
@@ -283,7 +288,10 @@ final class Party implements Arrival, PersistentWatch.Listener {
         }
     }
 
-    /** Returns whether a state is new enough. An empty first one has no revision, and shows that the ticket is gone if that was there before. */
+    /**
+     * Returns whether a state is new enough. An empty first one has no revision, and shows that the ticket is gone if
+     * that was there before.
+     */
     private boolean isCurrent(BarrierState now, Ticket mine) {
         return now.revision() >= known || (now.revision() == 0 && mine.equals(followedWith));
     }
@@ -328,8 +336,8 @@ final class Party implements Arrival, PersistentWatch.Listener {
                 return;
             }
             known = mine.revision();
-            latest.whenComplete(
-                    (entry, unread) -> serialExecutor.execute(() -> joined(mine, entry == null ? Optional.empty() : entry)));
+            latest.whenComplete((entry, unread) ->
+                    serialExecutor.execute(() -> joined(mine, entry == null ? Optional.empty() : entry)));
         }));
     }
 
@@ -346,10 +354,11 @@ final class Party implements Arrival, PersistentWatch.Listener {
     }
 
     /**
-     * Opens the round if this party is the last one, and only then watches the queue. On ZooKeeper, the first look at the queue and the changes
-     * that a watch reports take three more round trips.
+     * Opens the round if this party is the last one, and only then watches the queue. On ZooKeeper, the first look at
+     * the queue and the changes that a watch reports take three more round trips.
      *
-     * @param latest the value of the queue, which may be older than the ticket. The round therefore begins only if it has not changed.
+     * @param latest the value of the queue, which may be older than the ticket. The round therefore begins only if it
+     *     has not changed.
      */
     private void joined(Ticket mine, Optional<Entry> latest) {
         List<Key> all = List.of();
@@ -375,7 +384,9 @@ final class Party implements Arrival, PersistentWatch.Listener {
                 }));
     }
 
-    /** Waits for the others, and follows the whole queue only if that is needed to open a round or to refuse this party. */
+    /**
+     * Waits for the others, and follows the whole queue only if that is needed to open a round or to refuse this party.
+     */
     private void waitFor(Ticket mine) {
         Session on = session;
         boolean isNeverLast = mine.ahead().size() < parties - 1
@@ -418,7 +429,9 @@ final class Party implements Arrival, PersistentWatch.Listener {
         } else if (late != null) {
             commit(givingUp(now, mine));
         } else if (now.isAsked(mine.key())) {
-            commit(Commit.builder().update(mine.key(), Bytes.utf8(context.ownerName())).build());
+            commit(Commit.builder()
+                    .update(mine.key(), Bytes.utf8(context.ownerName()))
+                    .build());
         } else if (Round.parties(now.firstWaiting().key()) != parties) {
             Entry first = now.firstWaiting();
             if (areAlive(List.of(first), now)) {
@@ -492,7 +505,10 @@ final class Party implements Arrival, PersistentWatch.Listener {
         return lost.isEmpty() ? "a party is gone" : "these parties are gone: " + BarrierState.owners(lost);
     }
 
-    /** Commits the next step. The state shows whether it has succeeded; if not, and for no reason that the state shows, it is tried again. */
+    /**
+     * Commits the next step. The state shows whether it has succeeded; if not, and for no reason that the state shows,
+     * it is tried again.
+     */
     private void commit(Commit step) {
         long before = batches;
         isCommitting = true;

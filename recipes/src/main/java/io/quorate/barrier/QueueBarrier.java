@@ -42,7 +42,11 @@ public final class QueueBarrier implements DistributedBarrier {
     public Arrival enter(Duration atMost) throws InterruptedException {
         context.ensureNotInEventLoop();
         Party party = party(atMost);
-        return context.awaitChange("entering " + this, "enter again; if the others have entered, their round is broken", atMost, party::enter);
+        return context.awaitChange(
+                "entering " + this,
+                "enter again; if the others have entered, their round is broken",
+                atMost,
+                party::enter);
     }
 
     @Override

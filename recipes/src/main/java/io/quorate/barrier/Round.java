@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A round of a barrier. It is stored as the value of the barrier's queue: the state, and the names of the tickets, one a line.
+ * A round of a barrier. It is stored as the value of the barrier's queue: the state, and the names of the tickets, one
+ * a line.
  *
  * @param tickets the names of the tickets that have entered together
  * @param isClosed whether they have left together
@@ -61,8 +62,9 @@ record Round(Set<String> tickets, boolean isClosed) {
     }
 
     /**
-     * Returns the tickets that enter the next round if the given one completes them, otherwise none. Only the last of them opens the round, so
-     * that the others need not try as well. No round begins before all tickets of this one are gone: a ticket is in one round at most.
+     * Returns the tickets that enter the next round if the given one completes them, otherwise none. Only the last of
+     * them opens the round, so that the others need not try as well. No round begins before all tickets of this one are
+     * gone: a ticket is in one round at most.
      *
      * @param queue all tickets, in the order of their creation
      * @param parties how many tickets enter; all must ask for this number

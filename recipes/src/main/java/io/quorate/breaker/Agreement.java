@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state that all instances of a breaker share: the value of its state entry.
  *
- * <p>Operators can read it with a tool of the backend. The first line contains the version. Instances never overwrite a value of another version.
+ * <p>Operators can read it with a tool of the backend. The first line contains the version. Instances never overwrite a
+ * value of another version.
  *
  * @param overrides the number of overrides so far, which identifies the present one
  * @param override the override that holds, if there is one

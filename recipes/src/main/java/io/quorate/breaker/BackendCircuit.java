@@ -1,21 +1,21 @@
 package io.quorate.breaker;
-import io.quorate.QuorateListener;
 
 import static io.quorate.internal.Printable.printable;
 
 import io.quorate.BackendUnavailableException;
 import io.quorate.Entry;
 import io.quorate.Key;
+import io.quorate.QuorateListener;
 import io.quorate.Subscription;
-import io.quorate.recipe.SerialExecutor;
 import io.quorate.breaker.BackendHealth.Sign;
+import io.quorate.internal.EscapingLogger;
+import io.quorate.recipe.SerialExecutor;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.Ticker;
-import io.quorate.internal.EscapingLogger;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,9 +33,10 @@ import org.slf4j.Logger;
 /**
  * The circuit around one backend: judges its operations and its members, and probes it.
  *
- * <p>An operation reads one {@link Status} in a volatile field. A lock guards everything else, and the backend is never called under it. One
- * timer is pending at any time, on the event loop of an open session. When that session ends, the timer moves to another one. A refused
- * operation also does overdue work, so a blocked event loop does not keep the circuit open.
+ * <p>An operation reads one {@link Status} in a volatile field. A lock guards everything else, and the backend is never
+ * called under it. One timer is pending at any time, on the event loop of an open session. When that session ends, the
+ * timer moves to another one. A refused operation also does overdue work, so a blocked event loop does not keep the
+ * circuit open.
  */
 public final class BackendCircuit {
 
@@ -44,7 +45,9 @@ public final class BackendCircuit {
     /** The key that a probe reads. It need not exist. */
     private static final Key PROBED = Breakers.ROOT;
 
-    /** The number of successive checks that must find too few members, so that an election does not open the circuit. */
+    /**
+     * The number of successive checks that must find too few members, so that an election does not open the circuit.
+     */
     private static final int BAD_CHECKS_BEFORE_OPEN = 2;
 
     private static final int PROBES_NEEDED = 1;
@@ -73,7 +76,8 @@ public final class BackendCircuit {
      * The state of the circuit.
      *
      * @param reason the reason for the phase, for people
-     * @param dueNanos the time at which the next probe begins or the present step of a probe ends; unused while the circuit is closed
+     * @param dueNanos the time at which the next probe begins or the present step of a probe ends; unused while the
+     *     circuit is closed
      * @param window the operations since the phase began
      */
     private record Status(Phase phase, String reason, long dueNanos, OperationWindow window) {
@@ -300,8 +304,8 @@ public final class BackendCircuit {
     }
 
     /**
-     * Checks the members, and passes a complaint on under the lock, if there is one. Ignores an answer that arrives after the state has changed.
-     * Must not be called under the lock.
+     * Checks the members, and passes a complaint on under the lock, if there is one. Ignores an answer that arrives
+     * after the state has changed. Must not be called under the lock.
      */
     private void describe(long epoch, Consumer<Optional<String>> then) {
         CompletableFuture<BackendView> description;

@@ -178,9 +178,9 @@ final class BreakerEntries {
     /**
      * Returns the counts that other instances have published in the epoch of this instance's calls.
      *
-     * <p>The window of a killed process stays until its session ends, and must not vote beside the window of the restarted
-     * process. Live instances may share a name, too. So a vote is left out only while its window {@linkplain #seemsReplaced seems
-     * replaced}, which a live instance ends with its next write.
+     * <p>The window of a killed process stays until its session ends, and must not vote beside the window of the
+     * restarted process. Live instances may share a name, too. So a vote is left out only while its window
+     * {@linkplain #seemsReplaced seems replaced}, which a live instance ends with its next write.
      *
      * @param calls the calls of this instance, published or not
      * @param isVote whether calls are a vote for opening the breaker

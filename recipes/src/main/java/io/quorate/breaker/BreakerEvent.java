@@ -1,4 +1,5 @@
 package io.quorate.breaker;
+
 import io.quorate.QuorateListener;
 import io.quorate.internal.Printable;
 
@@ -23,7 +24,8 @@ public sealed interface BreakerEvent extends QuorateListener.Event {
     }
 
     /**
-     * The calls through a circuit breaker since the last such event. There is at most one event a second, and none without a call.
+     * The calls through a circuit breaker since the last such event. There is at most one event a second, and none
+     * without a call.
      *
      * @param succeeded calls that succeeded
      * @param failed calls that failed

@@ -13,7 +13,8 @@ import java.util.Optional;
  * @param state the shared state. An instance that fails alone may have opened for itself
  * @param epoch the number of the shared state, which rises by one with each change
  * @param override the override that holds, if there is one
- * @param windows the calls of each instance that made some. While the breaker is open, these are the calls that opened it
+ * @param windows the calls of each instance that made some. While the breaker is open, these are the calls that opened
+ *     it
  */
 public record BreakerSnapshot(
         CircuitBreaker.State state, long epoch, Optional<ManualOverride> override, List<Window> windows) {

@@ -9,7 +9,9 @@ import io.quorate.spi.Ticker;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
-/** The circuit breakers of one client. There is one for each name, because two would each see only a part of the calls. */
+/**
+ * The circuit breakers of one client. There is one for each name, because two would each see only a part of the calls.
+ */
 public final class Breakers {
 
     /** Where the circuit breakers are. */
@@ -30,7 +32,8 @@ public final class Breakers {
     }
 
     /**
-     * Returns the breaker of the given name, whatever its options. If there is none, starts one with the default options.
+     * Returns the breaker of the given name, whatever its options. If there is none, starts one with the default
+     * options.
      *
      * @throws io.quorate.InvalidKeyException if the name breaks the grammar of keys
      */

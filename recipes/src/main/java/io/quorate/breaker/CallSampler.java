@@ -5,8 +5,8 @@ import io.quorate.internal.StripedRandom;
 /**
  * Picks a share of the calls to be timed.
  *
- * <p>The choice is pseudo-random. With a fixed stride, a pattern in the calls, such as every fourth being slow, could coincide with the choice.
- * Safe for use by many threads.
+ * <p>The choice is pseudo-random. With a fixed stride, a pattern in the calls, such as every fourth being slow, could
+ * coincide with the choice. Safe for use by many threads.
  */
 final class CallSampler {
 

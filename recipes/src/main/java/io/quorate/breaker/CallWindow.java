@@ -9,8 +9,9 @@ import java.util.concurrent.atomic.LongAdder;
 /**
  * The calls of one instance within the rolling window, in buckets of a second.
  *
- * <p>Each call adds to a striped counter of the newest bucket, and to a second one if it was slow. The lock of the circuit guards
- * everything else. The window never reuses an old bucket, so a late call may count in vain but never twice.
+ * <p>Each call adds to a striped counter of the newest bucket, and to a second one if it was slow. The lock of the
+ * circuit guards everything else. The window never reuses an old bucket, so a late call may count in vain but never
+ * twice.
  */
 final class CallWindow {
 

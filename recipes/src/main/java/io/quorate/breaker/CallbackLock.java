@@ -25,7 +25,10 @@ final class CallbackLock {
         callbacks.add(callback);
     }
 
-    /** Runs a callback after the release and after all earlier reports, perhaps on another thread. Called under the lock. */
+    /**
+     * Runs a callback after the release and after all earlier reports, perhaps on another thread. Called under the
+     * lock.
+     */
     void report(Runnable callback) {
         reports.add(callback);
         // Threads that release the lock one after the other may get here in another order, so each runs the oldest

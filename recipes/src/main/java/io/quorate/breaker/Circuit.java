@@ -1,6 +1,4 @@
 package io.quorate.breaker;
-import io.quorate.spi.Session;
-import io.quorate.internal.Durations;
 
 import static java.util.Objects.requireNonNull;
 
@@ -10,7 +8,9 @@ import io.quorate.breaker.CircuitBreaker.Authority;
 import io.quorate.breaker.CircuitBreaker.CallCounts;
 import io.quorate.breaker.CircuitBreaker.ManualOverride;
 import io.quorate.breaker.CircuitBreaker.State;
+import io.quorate.internal.Durations;
 import io.quorate.recipe.RecipeContext;
+import io.quorate.spi.Session;
 import io.quorate.spi.Ticker;
 import java.time.Duration;
 import java.util.Objects;
@@ -21,10 +21,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a shared circuit breaker in one instance: combines the shared state with the calls of this instance, and publishes the
- * resulting gate.
+ * The state of a shared circuit breaker in one instance: combines the shared state with the calls of this instance, and
+ * publishes the resulting gate.
  *
- * <p>Any thread reads the gate. A lock guards everything else. An ordinary call does not take the lock, and no user code runs under it.
+ * <p>Any thread reads the gate. A lock guards everything else. An ordinary call does not take the lock, and no user
+ * code runs under it.
  */
 final class Circuit {
 
@@ -33,12 +34,17 @@ final class Circuit {
 
     private static final long TICK_NANOS = TICK.toNanos();
 
-    /** The number of calls per second that are timed at least. If there are more, a share of them represents the others. */
+    /**
+     * The number of calls per second that are timed at least. If there are more, a share of them represents the others.
+     */
     static final int TIMED_PER_SECOND = 1000;
 
     private static final int MOST_PER_TIMED = 64;
 
-    /** The number of successive ticks at which an instance's calls must be too bad before it opens alone. The others may notice it as well. */
+    /**
+     * The number of successive ticks at which an instance's calls must be too bad before it opens alone. The others may
+     * notice it as well.
+     */
     private static final int TICKS_BEFORE_ALONE = 2;
 
     private final String name;
@@ -243,8 +249,8 @@ final class Circuit {
     /**
      * Called when this instance has seen the shared state.
      *
-     * @param createRevision the revision at which the state was created; 0 if it does not exist. It shows whether an operator has deleted the
-     *     state, after which the epochs start again
+     * @param createRevision the revision at which the state was created; 0 if it does not exist. It shows whether an
+     *     operator has deleted the state, after which the epochs start again
      */
     void agreed(Agreement seen, long createRevision, long now) {
         boolean isAnotherState = createRevision != 0 && stateRevision != 0 && createRevision != stateRevision;
@@ -406,7 +412,11 @@ final class Circuit {
                     name, before.state(), next.state(), next.authority(), next.epoch(), Optional.ofNullable(override));
             lock.report(() -> listeners.accept(change));
             report(new BreakerEvent.Changed(
-                    QuorateListener.Event.familyOf(name), change.from(), change.to(), change.epoch(), reasonOf(change)));
+                    QuorateListener.Event.familyOf(name),
+                    change.from(),
+                    change.to(),
+                    change.epoch(),
+                    reasonOf(change)));
         }
     }
 
@@ -479,7 +489,10 @@ final class Circuit {
                 participation == null);
     }
 
-    /** Returns the largest power of two with which {@link #TIMED_PER_SECOND} calls are still timed, if the rate stays the same. */
+    /**
+     * Returns the largest power of two with which {@link #TIMED_PER_SECOND} calls are still timed, if the rate stays
+     * the same.
+     */
     static int timedOneIn(long callsPerSecond) {
         long share = Math.min(MOST_PER_TIMED, Math.max(1, callsPerSecond / TIMED_PER_SECOND));
         return (int) Long.highestOneBit(share);

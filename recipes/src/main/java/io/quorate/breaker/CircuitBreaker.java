@@ -14,28 +14,31 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A circuit breaker that all instances of an application share: they count their calls together, and open, probe and close together.
+ * A circuit breaker that all instances of an application share: they count their calls together, and open, probe and
+ * close together.
  *
- * <p><b>A call never waits for the backend.</b> It reads one volatile field and counts its outcome in memory. Each instance publishes its
- * sums at most once a second, and only if they have changed.
+ * <p><b>A call never waits for the backend.</b> It reads one volatile field and counts its outcome in memory. Each
+ * instance publishes its sums at most once a second, and only if they have changed.
  *
  * <p><b>Opening.</b> The breaker opens for all instances when their calls within the rolling window reach the
- * {@linkplain CircuitBreakerOptions#requestVolumeThreshold() volume} and a {@linkplain CircuitBreakerOptions#failureRatio() ratio}, and
- * enough instances {@linkplain CircuitBreakerOptions#minimumVotingInstances() exceed the ratio themselves}. The first instance that sees
- * this commits the new state, on the condition that the old state has not changed. If the calls of one instance fail and those of most
- * others succeed, the breaker opens for that instance alone.
+ * {@linkplain CircuitBreakerOptions#requestVolumeThreshold() volume} and a
+ * {@linkplain CircuitBreakerOptions#failureRatio() ratio}, and enough instances
+ * {@linkplain CircuitBreakerOptions#minimumVotingInstances() exceed the ratio themselves}. The first instance that sees
+ * this commits the new state, on the condition that the old state has not changed. If the calls of one instance fail
+ * and those of most others succeed, the breaker opens for that instance alone.
  *
  * <p><b>Closing.</b> After {@link CircuitBreakerOptions#openCircuitDuration()} the breaker is half-open, and
- * {@link CircuitBreakerOptions#permittedProbes()} calls in the whole cluster pass as probes. If all succeed, the breaker closes. The first
- * that fails opens it again.
+ * {@link CircuitBreakerOptions#permittedProbes()} calls in the whole cluster pass as probes. If all succeed, the
+ * breaker closes. The first that fails opens it again.
  *
- * <p><b>Without the backend</b> each instance continues from the last state that it saw and judges by its own calls; {@link #view()} says
- * so. When the instance sees the shared state again, that state counts. If it is closed and the instance has opened in the meantime, the
- * breaker stays open for this instance until its own probes have succeeded.
+ * <p><b>Without the backend</b> each instance continues from the last state that it saw and judges by its own calls;
+ * {@link #view()} says so. When the instance sees the shared state again, that state counts. If it is closed and the
+ * instance has opened in the meantime, the breaker stays open for this instance until its own probes have succeeded.
  *
- * <p>All code of a client that asks for one name gets the same object, which needs no closing: it works until the client is closed, and by
- * its own calls after that. Each instance counts durations from the moment at which it saw a state, so wall clocks are never compared.
- * Instances may have different options, for example during a deployment; each judges by its own. Safe for use by many threads.
+ * <p>All code of a client that asks for one name gets the same object, which needs no closing: it works until the
+ * client is closed, and by its own calls after that. Each instance counts durations from the moment at which it saw a
+ * state, so wall clocks are never compared. Instances may have different options, for example during a deployment; each
+ * judges by its own. Safe for use by many threads.
  */
 public interface CircuitBreaker {
 
@@ -48,7 +51,10 @@ public interface CircuitBreaker {
     /** Replaces the options of this instance, from the next call on. Keeps the counts. Does not wait. */
     void reconfigure(CircuitBreakerOptions options);
 
-    /** Returns the state and the counts of this instance, for health checks, metrics and display. Costs no backend operation. */
+    /**
+     * Returns the state and the counts of this instance, for health checks, metrics and display. Costs no backend
+     * operation.
+     */
     View view();
 
     /**
@@ -61,8 +67,9 @@ public interface CircuitBreaker {
     <T extends @Nullable Object> T execute(Callable<T> call) throws Exception;
 
     /**
-     * Makes an asynchronous call, unless the breaker rejects it. The returned future completes on the thread that completes the call. It
-     * also fails if the breaker rejects the call or the supplier throws. Cancelling it does not cancel the call.
+     * Makes an asynchronous call, unless the breaker rejects it. The returned future completes on the thread that
+     * completes the call. It also fails if the breaker rejects the call or the supplier throws. Cancelling it does not
+     * cancel the call.
      */
     <T extends @Nullable Object> CompletableFuture<T> executeAsync(Supplier<? extends CompletionStage<T>> call);
 
@@ -98,8 +105,8 @@ public interface CircuitBreaker {
     }
 
     /**
-     * Overrides the breaker for all instances, and replaces an earlier override. The future completes on the callback executor of the client
-     * when the override is committed. Each instance obeys it when it sees it.
+     * Overrides the breaker for all instances, and replaces an earlier override. The future completes on the callback
+     * executor of the client when the override is committed. Each instance obeys it when it sees it.
      */
     CompletableFuture<Void> overrideAsync(ManualOverride override);
 
@@ -111,8 +118,8 @@ public interface CircuitBreaker {
      *
      * @throws InterruptedException if the thread is interrupted while it waits; the override may hold
      * @throws OutcomeUnknownException if the backend did not answer in time; the override may hold
-     * @throws BackendUnavailableException if there is no session, or if a newer version of Quorate has written the shared state; nothing
-     *     was changed
+     * @throws BackendUnavailableException if there is no session, or if a newer version of Quorate has written the
+     *     shared state; nothing was changed
      * @throws IllegalStateException if the caller runs on an event loop, which would wait for itself
      */
     void override(ManualOverride override) throws InterruptedException;
@@ -122,15 +129,15 @@ public interface CircuitBreaker {
      *
      * @throws InterruptedException if the thread is interrupted while it waits; the override may have ended
      * @throws OutcomeUnknownException if the backend did not answer in time; the override may have ended
-     * @throws BackendUnavailableException if there is no session, or if a newer version of Quorate has written the shared state; nothing
-     *     was changed
+     * @throws BackendUnavailableException if there is no session, or if a newer version of Quorate has written the
+     *     shared state; nothing was changed
      * @throws IllegalStateException if the caller runs on an event loop, which would wait for itself
      */
     void clearOverride() throws InterruptedException;
 
     /**
-     * Registers a listener of changes. The callback executor of the client calls it for each later change, in order. If it throws, the client
-     * logs that.
+     * Registers a listener of changes. The callback executor of the client calls it for each later change, in order. If
+     * it throws, the client logs that.
      */
     Subscription onChange(Consumer<Change> listener);
 
@@ -148,7 +155,9 @@ public interface CircuitBreaker {
     enum Authority {
         /** All instances: the state is the shared one. */
         CLUSTER,
-        /** This instance alone, because its own calls fail and those of most others do not. The shared state is closed. */
+        /**
+         * This instance alone, because its own calls fail and those of most others do not. The shared state is closed.
+         */
         INSTANCE,
         /** This instance alone, because it cannot see the shared state. */
         DETACHED
@@ -188,8 +197,8 @@ public interface CircuitBreaker {
      *
      * @param calls all calls that ended and count; at least {@code failures} and at least {@code slow}
      * @param failures the calls that failed
-     * @param slow the calls that took longer than the minimum response time, whether they failed or not. An estimate if there are thousands
-     *     of calls a second
+     * @param slow the calls that took longer than the minimum response time, whether they failed or not. An estimate if
+     *     there are thousands of calls a second
      */
     record CallCounts(long calls, long failures, long slow) {
 
@@ -229,8 +238,8 @@ public interface CircuitBreaker {
     }
 
     /**
-     * The permission to make one call. Its owner must call one of the three methods; otherwise a half-open breaker keeps the slot of the probe
-     * until its timeout.
+     * The permission to make one call. Its owner must call one of the three methods; otherwise a half-open breaker
+     * keeps the slot of the probe until its timeout.
      *
      * <p>Only the first call of a method counts. Safe for use by many threads.
      */
@@ -247,11 +256,12 @@ public interface CircuitBreaker {
     }
 
     /**
-     * An operator's decision that replaces the breaker's own for all instances, until it is cleared or its time is over.
+     * An operator's decision that replaces the breaker's own for all instances, until it is cleared or its time is
+     * over.
      *
-     * <p>Each instance counts the time from the moment at which it saw the override, and the instances store their count every 10
-     * seconds, and when they close, for those that start later. The first whose count is over ends the override for all. Time during which no instance runs
-     * does not count.
+     * <p>Each instance counts the time from the moment at which it saw the override, and the instances store their
+     * count every 10 seconds, and when they close, for those that start later. The first whose count is over ends the
+     * override for all. Time during which no instance runs does not count.
      *
      * @param mode the treatment of calls
      * @param reason the reason, for people: 1 to {@value #MAX_REASON} printable characters, not blank

@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * How a circuit breaker judges calls.
  *
- * <p>All options except the predicates can also be set as text, from a {@linkplain Builder#properties(Properties) properties file} or a
- * {@linkplain #codec() live configuration}. Many threads may call the predicates at the same time. If a predicate throws, the call counts
- * as a failure.
+ * <p>All options except the predicates can also be set as text, from a {@linkplain Builder#properties(Properties)
+ * properties file} or a {@linkplain #codec() live configuration}. Many threads may call the predicates at the same
+ * time. If a predicate throws, the call counts as a failure.
  *
  * <p>Immutable; made by a {@linkplain #builder builder}.
  */
@@ -140,8 +140,8 @@ public final class CircuitBreakerOptions {
     }
 
     /**
-     * Returns a codec for a live configuration: these options, with those replaced that the configuration names. Its keys and values are those
-     * of {@link Builder#properties(Map)}.
+     * Returns a codec for a live configuration: these options, with those replaced that the configuration names. Its
+     * keys and values are those of {@link Builder#properties(Map)}.
      *
      * <pre>{@code
      * watcher.onChange(change -> breaker.reconfigure(change.after().value()));
@@ -278,8 +278,8 @@ public final class CircuitBreakerOptions {
         }
 
         /**
-         * Sets how many calls all instances together must have made within the rolling window before the ratios count; 1 or more, 20 by
-         * default. For an instance that opens by itself, only its own calls count.
+         * Sets how many calls all instances together must have made within the rolling window before the ratios count;
+         * 1 or more, 20 by default. For an instance that opens by itself, only its own calls count.
          */
         public Builder requestVolumeThreshold(int value) {
             this.requestVolumeThreshold = value;
@@ -293,9 +293,10 @@ public final class CircuitBreakerOptions {
         }
 
         /**
-         * Sets the time after which a call counts as slow. The default zero stands for never, which saves two readings of the clock
-         * with each call that is timed. The breaker times each probe. Of the other calls it times all while an instance makes less than
-         * two thousand a second, and otherwise a random share of at least a thousand a second, which counts for all.
+         * Sets the time after which a call counts as slow. The default zero stands for never, which saves two readings
+         * of the clock with each call that is timed. The breaker times each probe. Of the other calls it times all
+         * while an instance makes less than two thousand a second, and otherwise a random share of at least a thousand
+         * a second, which counts for all.
          */
         public Builder minimumResponseTime(Duration value) {
             this.minimumResponseTime = value;
@@ -315,8 +316,8 @@ public final class CircuitBreakerOptions {
         }
 
         /**
-         * Sets how long the breaker stays open after a round of probes that failed; positive, 5 seconds by default. Each further round
-         * doubles it, up to sixteenfold.
+         * Sets how long the breaker stays open after a round of probes that failed; positive, 5 seconds by default.
+         * Each further round doubles it, up to sixteenfold.
          */
         public Builder sleepWindow(Duration value) {
             this.sleepWindow = value;
@@ -324,8 +325,8 @@ public final class CircuitBreakerOptions {
         }
 
         /**
-         * Sets how many calls of the whole cluster pass as probes of one round, all of which must succeed; 1 to {@value #MAX_PROBES}, 3
-         * by default.
+         * Sets how many calls of the whole cluster pass as probes of one round, all of which must succeed; 1 to
+         * {@value #MAX_PROBES}, 3 by default.
          */
         public Builder permittedProbes(int value) {
             this.permittedProbes = value;
@@ -333,8 +334,8 @@ public final class CircuitBreakerOptions {
         }
 
         /**
-         * Sets how long a probe may take before it counts as failed, and after which an unused permit is free again; positive, 10
-         * seconds by default.
+         * Sets how long a probe may take before it counts as failed, and after which an unused permit is free again;
+         * positive, 10 seconds by default.
          */
         public Builder probeTimeout(Duration value) {
             this.probeTimeout = value;
@@ -348,8 +349,9 @@ public final class CircuitBreakerOptions {
         }
 
         /**
-         * Sets how many instances must exceed a ratio themselves before the breaker opens for all. The default 0 stands for the majority of the
-         * instances that make calls. An instance that sees no calls of others then waits a second for theirs; 1 avoids that.
+         * Sets how many instances must exceed a ratio themselves before the breaker opens for all. The default 0 stands
+         * for the majority of the instances that make calls. An instance that sees no calls of others then waits a
+         * second for theirs; 1 avoids that.
          */
         public Builder minimumVotingInstances(int value) {
             this.minimumVotingInstances = value;
@@ -362,7 +364,10 @@ public final class CircuitBreakerOptions {
             return this;
         }
 
-        /** Sets which exceptions do not count at all; this predicate is asked first. By default these are interrupts and cancellations. */
+        /**
+         * Sets which exceptions do not count at all; this predicate is asked first. By default these are interrupts and
+         * cancellations.
+         */
         public Builder ignoredException(Predicate<? super Throwable> value) {
             this.ignoredException = value;
             return this;
@@ -375,9 +380,10 @@ public final class CircuitBreakerOptions {
         }
 
         /**
-         * Sets the options that a map names, such as {@code failureRatio=0.3} and {@code openCircuitDuration=5s}. The name may have another
-         * spelling, such as {@code failure-ratio}. A duration is a number with one of the units {@code ms}, {@code s}, {@code m} and
-         * {@code h}, or has the form of {@link Duration#parse}. {@link #build()} reports unknown names and values that cannot be read.
+         * Sets the options that a map names, such as {@code failureRatio=0.3} and {@code openCircuitDuration=5s}. The
+         * name may have another spelling, such as {@code failure-ratio}. A duration is a number with one of the units
+         * {@code ms}, {@code s}, {@code m} and {@code h}, or has the form of {@link Duration#parse}. {@link #build()}
+         * reports unknown names and values that cannot be read.
          */
         public Builder properties(Map<String, String> values) {
             return read(ConfigEntries.ofText(PlainText.properties(values)));
@@ -397,7 +403,8 @@ public final class CircuitBreakerOptions {
         /**
          * Returns the options.
          *
-         * @throws IllegalArgumentException if values are out of their ranges or properties could not be read, naming all of them
+         * @throws IllegalArgumentException if values are out of their ranges or properties could not be read, naming
+         *     all of them
          */
         public CircuitBreakerOptions build() {
             return new CircuitBreakerOptions(this);

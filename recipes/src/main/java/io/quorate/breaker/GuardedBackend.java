@@ -4,6 +4,7 @@ import io.quorate.BackendUnavailableException;
 import io.quorate.QuorateListener;
 import io.quorate.SessionId;
 import io.quorate.Subscription;
+import io.quorate.internal.Printable;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.Capabilities;
@@ -11,7 +12,6 @@ import io.quorate.spi.OpenSession;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.Ticker;
-import io.quorate.internal.Printable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -20,24 +20,27 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * A backend with a circuit breaker around it: while the backend is unhealthy, new operations fail at once instead of piling up.
+ * A backend with a circuit breaker around it: while the backend is unhealthy, new operations fail at once instead of
+ * piling up.
  *
  * <p><b>Opening.</b> The guard opens if the share of operations that fail or are slow reaches
- * {@link GuardedBackendOptions#failureRatio()}. An operation without an answer counts as slow as soon as its time is over. The guard also
- * opens if {@link #describe()} finds too few serving members twice in a row. Refusals that say nothing about the health of the backend, such
- * as a failed guard of a commit, count as successes. Operations that the caller cancelled or that ended with their session do not count,
- * unless they were slow by then.
+ * {@link GuardedBackendOptions#failureRatio()}. An operation without an answer counts as slow as soon as its time is
+ * over. The guard also opens if {@link #describe()} finds too few serving members twice in a row. Refusals that say
+ * nothing about the health of the backend, such as a failed guard of a commit, count as successes. Operations that the
+ * caller cancelled or that ended with their session do not count, unless they were slow by then.
  *
- * <p><b>While it is open</b>, reads, commits and new tickets fail with a {@link BackendUnavailableException} that says when to try again;
- * they were not sent. The guard always permits opening, renewing and closing a session, watches, the return of a ticket, and reads of a queue
- * in which the session has a ticket. So locks stay held, and waiting clients still get them.
+ * <p><b>While it is open</b>, reads, commits and new tickets fail with a {@link BackendUnavailableException} that says
+ * when to try again; they were not sent. The guard always permits opening, renewing and closing a session, watches, the
+ * return of a ticket, and reads of a queue in which the session has a ticket. So locks stay held, and waiting clients
+ * still get them.
  *
- * <p><b>Closing.</b> After {@link GuardedBackendOptions#openDuration()} the guard checks the members, and lets an open session make a
- * {@linkplain io.quorate.spi.Read#LATEST linearizable} read. If both succeed, the guard closes. Otherwise it probes again after twice the
- * time. It never uses an operation of the user as a probe.
+ * <p><b>Closing.</b> After {@link GuardedBackendOptions#openDuration()} the guard checks the members, and lets an open
+ * session make a {@linkplain io.quorate.spi.Read#LATEST linearizable} read. If both succeed, the guard closes.
+ * Otherwise it probes again after twice the time. It never uses an operation of the user as a probe.
  *
- * <p>The state belongs to this object. See {@link CircuitBreaker} for one that processes share. The guard has no threads: it works on the event
- * loops of the open sessions, and checks nothing without one. Safe for use by many threads.
+ * <p>The state belongs to this object. See {@link CircuitBreaker} for one that processes share. The guard has no
+ * threads: it works on the event loops of the open sessions, and checks nothing without one. Safe for use by many
+ * threads.
  */
 public final class GuardedBackend implements Backend {
 
@@ -49,7 +52,9 @@ public final class GuardedBackend implements Backend {
         this.circuit = circuit;
     }
 
-    /** Returns a guard around a backend, on {@linkplain Ticker#system() the time of this machine}. It owns the backend. */
+    /**
+     * Returns a guard around a backend, on {@linkplain Ticker#system() the time of this machine}. It owns the backend.
+     */
     public static GuardedBackend around(Backend backend, GuardedBackendOptions options) {
         return around(backend, options, Ticker.system());
     }
@@ -59,14 +64,16 @@ public final class GuardedBackend implements Backend {
         return new GuardedBackend(backend, new BackendCircuit(backend, options, ticker));
     }
 
-    /** Returns the state and the figures behind it, for health checks, metrics and display. Costs no backend operation. */
+    /**
+     * Returns the state and the figures behind it, for health checks, metrics and display. Costs no backend operation.
+     */
     public View view() {
         return circuit.view();
     }
 
     /**
-     * Registers a listener of changes. The executor calls it for each later change, in order and one at a time. To report them to a
-     * {@link QuorateListener}, pass {@code listener::onEvent}.
+     * Registers a listener of changes. The executor calls it for each later change, in order and one at a time. To
+     * report them to a {@link QuorateListener}, pass {@code listener::onEvent}.
      */
     public Subscription onChange(Consumer<? super BreakerEvent.Changed> listener, Executor executor) {
         return circuit.onChange(listener, executor);

@@ -156,21 +156,26 @@ public final class GuardedBackendOptions {
             return this;
         }
 
-        /** Sets how many operations must have begun within the rolling window before their ratio counts; 1 or more, 20 by default. */
+        /**
+         * Sets how many operations must have begun within the rolling window before their ratio counts; 1 or more, 20
+         * by default.
+         */
         public Builder requestVolumeThreshold(int value) {
             this.requestVolumeThreshold = value;
             return this;
         }
 
-        /** Sets the share of failed and slow operations at which the guard opens; above 0, at most 1, 0.5 by default. */
+        /**
+         * Sets the share of failed and slow operations at which the guard opens; above 0, at most 1, 0.5 by default.
+         */
         public Builder failureRatio(double value) {
             this.failureRatio = value;
             return this;
         }
 
         /**
-         * Sets the time after which an operation counts as slow, whether it has ended or not. A probe must be answered within it.
-         * Positive, at most half of the rolling window, 2 seconds by default.
+         * Sets the time after which an operation counts as slow, whether it has ended or not. A probe must be answered
+         * within it. Positive, at most half of the rolling window, 2 seconds by default.
          */
         public Builder slowThreshold(Duration value) {
             this.slowThreshold = value;
@@ -183,7 +188,10 @@ public final class GuardedBackendOptions {
             return this;
         }
 
-        /** Sets how many members must serve. The default 0 stands for the majority of the members that the backend lists. */
+        /**
+         * Sets how many members must serve. The default 0 stands for the majority of the members that the backend
+         * lists.
+         */
         public Builder minimumServingMembers(int value) {
             this.minimumServingMembers = value;
             return this;
@@ -196,8 +204,8 @@ public final class GuardedBackendOptions {
         }
 
         /**
-         * Sets how often the guard looks at the members, and how long a look may take; 10 milliseconds to an hour, 5 seconds by
-         * default. The guard opens after two looks in a row that find too few members.
+         * Sets how often the guard looks at the members, and how long a look may take; 10 milliseconds to an hour, 5
+         * seconds by default. The guard opens after two looks in a row that find too few members.
          */
         public Builder describeInterval(Duration value) {
             this.describeInterval = value;
@@ -210,7 +218,10 @@ public final class GuardedBackendOptions {
             return this;
         }
 
-        /** Sets the longest time between two probes; at least the time before the first, at most a day, 30 seconds by default. */
+        /**
+         * Sets the longest time between two probes; at least the time before the first, at most a day, 30 seconds by
+         * default.
+         */
         public Builder maximumOpenDuration(Duration value) {
             this.maximumOpenDuration = value;
             return this;

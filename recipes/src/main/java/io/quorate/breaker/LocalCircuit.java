@@ -4,7 +4,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The circuit that this instance uses when it decides alone. It has no timer: its owner calls {@link #advance}. Guarded by the owner's lock.
+ * The circuit that this instance uses when it decides alone. It has no timer: its owner calls {@link #advance}. Guarded
+ * by the owner's lock.
  *
  * <p>A probe without an answer fails after its timeout.
  */

@@ -8,7 +8,8 @@ import java.util.Collection;
  *
  * @param forAll whether the breaker opens for all instances
  * @param alone whether it opens for this instance alone, whose calls fail while those of most others do not
- * @param isPreliminary whether the other instances may still publish calls that change the decision: so far there are none
+ * @param isPreliminary whether the other instances may still publish calls that change the decision: so far there are
+ *     none
  */
 record OpeningDecision(boolean forAll, boolean alone, boolean isPreliminary) {
 

@@ -1,7 +1,7 @@
 package io.quorate.breaker;
 
-import io.quorate.breaker.CircuitBreaker.CallCounts;
 import io.quorate.breaker.BackendHealth.Sign;
+import io.quorate.breaker.CircuitBreaker.CallCounts;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The operations of a backend within the rolling window, in buckets of the second in which they began.
  *
- * <p>An operation without an answer counts as slow as soon as its time is over, so the guard notices a backend that does not answer. The
- * window keeps sums and no operations. Each operation adds to striped counters; the lock of the circuit guards everything else.
+ * <p>An operation without an answer counts as slow as soon as its time is over, so the guard notices a backend that
+ * does not answer. The window keeps sums and no operations. Each operation adds to striped counters; the lock of the
+ * circuit guards everything else.
  */
 final class OperationWindow {
 
@@ -83,7 +84,10 @@ final class OperationWindow {
         buckets.add(newest);
     }
 
-    /** Returns the bucket of an operation that begins now, or null if its second is over. May be called without the lock. */
+    /**
+     * Returns the bucket of an operation that begins now, or null if its second is over. May be called without the
+     * lock.
+     */
     @Nullable
     Bucket current(long now) {
         Bucket bucket = newest;

@@ -1,5 +1,4 @@
 package io.quorate.breaker;
-import io.quorate.recipe.Timer;
 
 import io.quorate.BackendUnavailableException;
 import io.quorate.Commit;
@@ -9,28 +8,29 @@ import io.quorate.Op;
 import io.quorate.QuorateException;
 import io.quorate.Subscription;
 import io.quorate.breaker.CircuitBreaker.CallCounts;
-import io.quorate.recipe.Failures;
+import io.quorate.internal.EscapingLogger;
 import io.quorate.internal.StripedRandom;
+import io.quorate.recipe.Failures;
+import io.quorate.recipe.Timer;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
 import io.quorate.spi.WatchListener;
-import io.quorate.internal.EscapingLogger;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Connects one instance to the shared state through one session: watches the entries, publishes the instance's calls, and commits changes
- * of the state. Guarded by the lock of the circuit; ends with the session.
+ * Connects one instance to the shared state through one session: watches the entries, publishes the instance's calls,
+ * and commits changes of the state. Guarded by the lock of the circuit; ends with the session.
  *
- * <p>No instance is elected to judge. Every instance judges the same entries and may commit the result, on the condition that the state has
- * not changed since. Each waits for a short time of its own first, so that they do not all commit at once.
+ * <p>No instance is elected to judge. Every instance judges the same entries and may commit the result, on the
+ * condition that the state has not changed since. Each waits for a short time of its own first, so that they do not all
+ * commit at once.
  */
 final class Participation {
 
@@ -206,8 +206,8 @@ final class Participation {
     }
 
     /**
-     * Stores how long the override has held, if the stored age is behind by the given time. Otherwise each replacement of all
-     * instances would start its time again.
+     * Stores how long the override has held, if the stored age is behind by the given time. Otherwise each replacement
+     * of all instances would start its time again.
      */
     void storeOverrideAge(long now, Duration behind) {
         Agreement seen = entries.agreement();
@@ -255,7 +255,10 @@ final class Participation {
         return judge(seen, now, atItsTick);
     }
 
-    /** Opens the breaker if the calls of all instances fail too often, but a moment after this instance has seen that first. */
+    /**
+     * Opens the breaker if the calls of all instances fail too often, but a moment after this instance has seen that
+     * first.
+     */
     private boolean judge(Agreement seen, long now, boolean atItsTick) {
         OpeningDecision decision = decision();
         if (!decision.forAll()) {

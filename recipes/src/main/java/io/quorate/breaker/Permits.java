@@ -14,12 +14,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The probes of one instance in a half-open round. Guarded by the lock of the circuit.
  *
- * <p>A round has as many slots as the cluster may make probes. A probe needs the permit of a slot: an entry that is created on the condition
- * that the state has not changed, that can exist only once, and that disappears with its owner's session. When a probe succeeds, one commit
- * marks the slot in the state and removes the permit. An instance requests a permit only after a call has asked for a probe.
+ * <p>A round has as many slots as the cluster may make probes. A probe needs the permit of a slot: an entry that is
+ * created on the condition that the state has not changed, that can exist only once, and that disappears with its
+ * owner's session. When a probe succeeds, one commit marks the slot in the state and removes the permit. An instance
+ * requests a permit only after a call has asked for a probe.
  *
- * <p>That call is rejected, and a later one uses the permit. If none comes in time, the instance returns the permit so that others can
- * probe. It requests the permit again if no other instance does. Otherwise rare calls would all be rejected, for ever.
+ * <p>That call is rejected, and a later one uses the permit. If none comes in time, the instance returns the permit so
+ * that others can probe. It requests the permit again if no other instance does. Otherwise rare calls would all be
+ * rejected, for ever.
  */
 final class Permits {
 
@@ -185,14 +187,20 @@ final class Permits {
         }
     }
 
-    /** Returns whether the permit exists and belongs to the present state. Epochs start again after an operator has deleted the state. */
+    /**
+     * Returns whether the permit exists and belongs to the present state. Epochs start again after an operator has
+     * deleted the state.
+     */
     private boolean isValid(Permit permit) {
         Entry entry = entryOf(permit);
         Entry state = entries.state();
         return entry != null && state != null && entry.createRevision() > state.createRevision();
     }
 
-    /** Returns the entry of a permit, or null if there is none. The entry under the same key may belong to another instance. */
+    /**
+     * Returns the entry of a permit, or null if there is none. The entry under the same key may belong to another
+     * instance.
+     */
     private @Nullable Entry entryOf(Permit permit) {
         BreakerEntries.Permit seen = entries.permits().get(permit.key);
         return seen != null && participation.owns(seen.entry()) ? seen.entry() : null;
@@ -258,8 +266,9 @@ final class Permits {
     }
 
     /**
-     * Removes permits that are too old: their owners have stopped, but their sessions live. A healthy owner returns a permit earlier, because a
-     * call takes it within one probe timeout after the request, and ends or fails within another.
+     * Removes permits that are too old: their owners have stopped, but their sessions live. A healthy owner returns a
+     * permit earlier, because a call takes it within one probe timeout after the request, and ends or fails within
+     * another.
      */
     private void reap(long now) {
         List<Entry> forgotten = new ArrayList<>();

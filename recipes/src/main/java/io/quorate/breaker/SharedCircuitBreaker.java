@@ -11,13 +11,13 @@ import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.QuorateException;
 import io.quorate.Subscription;
-import io.quorate.recipe.RecipeContext;
+import io.quorate.internal.EscapingLogger;
 import io.quorate.recipe.Failures;
+import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.SerialExecutor;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.Ticker;
-import io.quorate.internal.EscapingLogger;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -331,7 +331,8 @@ final class SharedCircuitBreaker implements CircuitBreaker {
 
     @Override
     public CompletableFuture<Void> clearOverrideAsync() {
-        return context.onCallbackExecutor(changing(SharedCircuitBreaker::withoutOverride).thenAccept(done -> {}));
+        return context.onCallbackExecutor(
+                changing(SharedCircuitBreaker::withoutOverride).thenAccept(done -> {}));
     }
 
     @Override
@@ -341,7 +342,8 @@ final class SharedCircuitBreaker implements CircuitBreaker {
 
     @Override
     public void clearOverride() throws InterruptedException {
-        context.awaitChange("ending the override of " + this, LOOK_FIRST, () -> changing(SharedCircuitBreaker::withoutOverride));
+        context.awaitChange(
+                "ending the override of " + this, LOOK_FIRST, () -> changing(SharedCircuitBreaker::withoutOverride));
     }
 
     private static UnaryOperator<Agreement> overriding(ManualOverride override) {

@@ -1,10 +1,8 @@
 package io.quorate.client;
-import io.quorate.recipe.RecipeContext;
 
 import static io.quorate.internal.Printable.printable;
 
-import io.quorate.OutcomeUnknownException;
-import io.quorate.TimeoutExceededException;
+import io.quorate.recipe.RecipeContext;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -95,8 +93,8 @@ final class Await {
     }
 
     /**
-     * Returns the failure of an operation in the form that its caller expects. The stack trace that led to the caller is
-     * added, since that of the failure belongs to a thread of the library.
+     * Returns the failure of an operation in the form that its caller expects. The stack trace that led to the caller
+     * is added, since that of the failure belongs to a thread of the library.
      */
     private static RuntimeException unwrapped(@Nullable Throwable cause) {
         if (cause instanceof RuntimeException failure) {

@@ -1,6 +1,6 @@
 package io.quorate.client;
-import io.quorate.Subscription;
 
+import io.quorate.Subscription;
 import io.quorate.internal.EscapingLogger;
 import java.time.Duration;
 import java.util.concurrent.Executor;
@@ -14,8 +14,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 
 /**
- * The daemon threads of a client. They run the bodies of elections, the callbacks unless the user has brought an executor, and
- * the delays that no session can count. A thread starts when a task needs it, and ends when it has been idle for a while.
+ * The daemon threads of a client. They run the bodies of elections, the callbacks unless the user has brought an
+ * executor, and the delays that no session can count. A thread starts when a task needs it, and ends when it has been
+ * idle for a while.
  */
 final class CallbackThreads {
 

@@ -1,26 +1,28 @@
 package io.quorate.client;
-import io.quorate.internal.Durations;
+
 import static java.util.Objects.requireNonNull;
-import io.quorate.spi.TicketName;
-import io.quorate.spi.Ticker;
-import java.util.function.Supplier;
-import io.quorate.Subscription;
-import io.quorate.spi.Session;
-import io.quorate.recipe.RecipeKeys;
-import io.quorate.recipe.RecipeContext;
-import io.quorate.QuorateListener;
-import org.jspecify.annotations.Nullable;
-import java.util.Map;
-import io.quorate.Key;
-import io.quorate.InvalidKeyException;
-import java.util.function.Function;
-import java.util.concurrent.Executor;
-import java.time.Duration;
-import java.util.function.Consumer;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CompletableFuture;
-import io.quorate.recipe.CallbackExecutor;
+
 import io.quorate.Bytes;
+import io.quorate.InvalidKeyException;
+import io.quorate.Key;
+import io.quorate.QuorateListener;
+import io.quorate.Subscription;
+import io.quorate.internal.Durations;
+import io.quorate.recipe.CallbackExecutor;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.RecipeKeys;
+import io.quorate.spi.Session;
+import io.quorate.spi.Ticker;
+import io.quorate.spi.TicketName;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Gives recipes access to the parts of one client. Safe for use by many threads. */
 final class ClientContext implements RecipeContext {

@@ -1,21 +1,24 @@
 package io.quorate.client;
-import io.quorate.Subscription;
-import io.quorate.spi.SessionOptions;
-import io.quorate.spi.Session;
-import io.quorate.recipe.RecipeContext;
-import io.quorate.QuorateListener;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
-import io.quorate.recipe.Failures;
-import java.util.concurrent.Executor;
-import io.quorate.spi.EventLoop;
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import io.quorate.recipe.CallbackExecutor;
-import io.quorate.spi.Backend;
-import java.util.concurrent.atomic.AtomicReference;
 
-/** Creates the parts of a client, opens its first session, and closes everything in order. Safe for use by many threads. */
+import io.quorate.QuorateListener;
+import io.quorate.Subscription;
+import io.quorate.recipe.CallbackExecutor;
+import io.quorate.recipe.Failures;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.spi.Backend;
+import io.quorate.spi.EventLoop;
+import io.quorate.spi.Session;
+import io.quorate.spi.SessionOptions;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates the parts of a client, opens its first session, and closes everything in order. Safe for use by many threads.
+ */
 public final class ClientLifecycle {
 
     /**
@@ -49,7 +52,9 @@ public final class ClientLifecycle {
         this.threads = new CallbackThreads(settings.session().ownerName(), this::scheduleWithoutThread);
         Executor chosen = settings.callbackExecutor().orElse(threads.callbacks());
         CallbackExecutor callbacks = new RetryingExecutor(chosen, this::scheduleWithoutThread);
-        Events events = settings.listener().map(listener -> Events.to(listener, callbacks)).orElse(Events.NONE);
+        Events events = settings.listener()
+                .map(listener -> Events.to(listener, callbacks))
+                .orElse(Events.NONE);
         // An event loop of the user's decides what time it is, as that of a simulation does.
         EventLoop time = chosen instanceof EventLoop eventLoop ? eventLoop : null;
         this.delays = time != null ? time::schedule : threads::schedule;

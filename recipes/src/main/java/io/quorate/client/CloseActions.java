@@ -1,15 +1,17 @@
 package io.quorate.client;
+
 import static java.util.Objects.requireNonNull;
-import java.util.function.Supplier;
+
 import io.quorate.Subscription;
-import java.util.Set;
-import java.util.concurrent.locks.ReentrantLock;
-import io.quorate.recipe.RecipeContext;
-import org.slf4j.Logger;
-import java.util.List;
-import java.util.LinkedHashSet;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.recipe.RecipeContext;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
 
 /** The actions that stop the recipes of a client before its session closes. Safe for use by many threads. */
 final class CloseActions {

@@ -1,10 +1,9 @@
 package io.quorate.client;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.quorate.Subscription;
 import io.quorate.internal.EscapingLogger;
 import java.time.Duration;
-import org.slf4j.Logger;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A source of delays that does not depend on a session. */
 @FunctionalInterface

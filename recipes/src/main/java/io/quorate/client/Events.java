@@ -1,8 +1,8 @@
 package io.quorate.client;
-import io.quorate.recipe.SerialExecutor;
 
 import io.quorate.QuorateListener;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.recipe.SerialExecutor;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Delivers events to the user's listener: in order, one at a time, on the callback executor, and with a bound on how many wait.
+ * Delivers events to the user's listener: in order, one at a time, on the callback executor, and with a bound on how
+ * many wait.
  *
  * <p>Safe for use by many threads. {@link #emit} never waits and never throws.
  */
@@ -22,7 +23,10 @@ final class Events {
     /** How many events may wait for a slow listener. */
     static final int MAX_WAITING = 4096;
 
-    /** How many more may wait if they are rare, such as a change of leaders: a listener that misses one shows a wrong state for long. */
+    /**
+     * How many more may wait if they are rare, such as a change of leaders: a listener that misses one shows a wrong
+     * state for long.
+     */
     private static final int ROOM_FOR_RARE = 1024;
 
     private static final Logger log = EscapingLogger.of(Events.class);

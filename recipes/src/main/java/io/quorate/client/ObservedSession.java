@@ -1,6 +1,4 @@
 package io.quorate.client;
-import io.quorate.spi.SessionEvent;
-import io.quorate.spi.ForwardingSession;
 
 import io.quorate.Bytes;
 import io.quorate.Commit;
@@ -8,12 +6,14 @@ import io.quorate.CommitResult;
 import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.QuorateException;
-import io.quorate.spi.SessionEvent.Operation;
-import io.quorate.spi.SessionEvent.OperationEnded;
-import io.quorate.spi.SessionEvent.Result;
+import io.quorate.spi.ForwardingSession;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
+import io.quorate.spi.SessionEvent;
+import io.quorate.spi.SessionEvent.Operation;
+import io.quorate.spi.SessionEvent.OperationEnded;
+import io.quorate.spi.SessionEvent.Result;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.Snapshot;
 import io.quorate.spi.Ticket;

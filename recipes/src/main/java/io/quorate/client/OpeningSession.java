@@ -1,6 +1,6 @@
 package io.quorate.client;
-import io.quorate.spi.Session;
 
+import io.quorate.spi.Session;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -10,10 +10,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session that was requested, and the callers that wait for it. They receive it one after the other, in the order of their calls.
+ * A session that was requested, and the callers that wait for it. They receive it one after the other, in the order of
+ * their calls.
  *
- * <p>One future for all of them would reverse this order, because a {@link CompletableFuture} runs its dependents last come first. Of several callers
- * that want a lock before the session is open, the last one would be the first in the queue. Safe for use by many threads.
+ * <p>One future for all of them would reverse this order, because a {@link CompletableFuture} runs its dependents last
+ * come first. Of several callers that want a lock before the session is open, the last one would be the first in the
+ * queue. Safe for use by many threads.
  */
 final class OpeningSession {
 
@@ -23,8 +25,8 @@ final class OpeningSession {
     private boolean allTold;
 
     /**
-     * Returns a future of the session, which completes after those that were returned before it. It is the caller's own: a caller that gives up cancels it, and
-     * nothing of it is left.
+     * Returns a future of the session, which completes after those that were returned before it. It is the caller's
+     * own: a caller that gives up cancels it, and nothing of it is left.
      */
     CompletableFuture<Session> whenThere() {
         lock.lock();

@@ -12,9 +12,10 @@ import org.slf4j.Logger;
 /**
  * Runs a burst of short tasks on few threads of a pool, and still lets no task wait for one that blocks.
  *
- * <p>A cached pool wakes or starts a thread for each task, which takes longer than most callbacks do. Here tasks wait in a queue, and a new task needs no
- * worker of its own while another worker is about to start. A worker that takes a task and leaves others in the queue first submits the next worker. Go's
- * scheduler wakes its threads in the same way. Safe for use by many threads.
+ * <p>A cached pool wakes or starts a thread for each task, which takes longer than most callbacks do. Here tasks wait
+ * in a queue, and a new task needs no worker of its own while another worker is about to start. A worker that takes a
+ * task and leaves others in the queue first submits the next worker. Go's scheduler wakes its threads in the same way.
+ * Safe for use by many threads.
  */
 final class RelayExecutor implements Executor {
 
@@ -26,7 +27,10 @@ final class RelayExecutor implements Executor {
     private final Delays delays;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
-    /** A lower bound on the workers that the pool has accepted and not started. It is negative if a worker starts before its submitter has counted it. */
+    /**
+     * A lower bound on the workers that the pool has accepted and not started. It is negative if a worker starts before
+     * its submitter has counted it.
+     */
     private final AtomicInteger pendingWorkers = new AtomicInteger();
 
     private final AtomicBoolean retrying = new AtomicBoolean();
@@ -43,7 +47,10 @@ final class RelayExecutor implements Executor {
         this.delays = delays;
     }
 
-    /** Runs a task soon. If the task needs a worker and the pool refuses that, this throws the pool's exception and the task never runs. */
+    /**
+     * Runs a task soon. If the task needs a worker and the pool refuses that, this throws the pool's exception and the
+     * task never runs.
+     */
     @Override
     public void execute(Runnable task) {
         tasks.add(task);

@@ -1,8 +1,7 @@
 package io.quorate.client;
-import io.quorate.recipe.CallbackExecutor;
 
-import io.quorate.BackendUnavailableException;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.recipe.CallbackExecutor;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -12,17 +11,18 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
  * Runs a client's callbacks on its own threads or on the user's executor.
  *
- * <p>A refused task is a delay: {@link #execute} keeps a task that the executor does not take, be it because a pool is full or because the process can start no
- * more threads, and hands it over again until the executor takes it or the client is closed. State machines can therefore rely on each task.
+ * <p>A refused task is a delay: {@link #execute} keeps a task that the executor does not take, be it because a pool is
+ * full or because the process can start no more threads, and hands it over again until the executor takes it or the
+ * client is closed. State machines can therefore rely on each task.
  *
- * <p>It also knows which threads run its callbacks: a callback that waits may wait for what only the next callback does.
+ * <p>It also knows which threads run its callbacks: a callback that waits may wait for what only the next callback
+ * does.
  */
 final class RetryingExecutor implements CallbackExecutor {
 
@@ -57,7 +57,8 @@ final class RetryingExecutor implements CallbackExecutor {
     /**
      * Runs a task, later if the executor refuses it now.
      *
-     * @throws RejectedExecutionException if the task cannot be kept either, because too many wait already or no thread can be had to wait
+     * @throws RejectedExecutionException if the task cannot be kept either, because too many wait already or no thread
+     *     can be had to wait
      */
     @Override
     public void execute(Runnable task) {

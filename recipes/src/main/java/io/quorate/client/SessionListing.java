@@ -1,10 +1,10 @@
 package io.quorate.client;
-import io.quorate.lease.TicketNote;
 
 import io.quorate.Bytes;
 import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.SessionId;
+import io.quorate.lease.TicketNote;
 import io.quorate.spi.OpenSession;
 import io.quorate.spi.Snapshot;
 import io.quorate.spi.TicketName;
@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Combines the sessions that a backend knows with those that the entries show. A ticket contains the owner name of its client. */
+/**
+ * Combines the sessions that a backend knows with those that the entries show. A ticket contains the owner name of its
+ * client.
+ */
 final class SessionListing {
 
     private SessionListing() {}

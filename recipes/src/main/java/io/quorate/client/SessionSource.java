@@ -1,39 +1,40 @@
 package io.quorate.client;
+
 import static java.util.Objects.requireNonNull;
-import io.quorate.spi.SessionState;
-import java.util.concurrent.RejectedExecutionException;
-import io.quorate.recipe.RecipeContext;
-import org.slf4j.Logger;
-import io.quorate.internal.EscapingLogger;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
-import io.quorate.recipe.Failures;
 
 import io.quorate.Key;
 import io.quorate.QuorateException;
 import io.quorate.SessionClosedException;
 import io.quorate.SessionExpiredException;
 import io.quorate.SessionId;
+import io.quorate.internal.EscapingLogger;
+import io.quorate.recipe.Failures;
+import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
-import io.quorate.spi.OpenSession;
 import io.quorate.spi.EventLoop;
+import io.quorate.spi.OpenSession;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
+import io.quorate.spi.SessionState;
 import io.quorate.spi.Ticker;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * The session of one client: the open one, or a new one after that has ended.
  *
- * <p>A session is never replaced silently: what was held under the old one is lost, and only an operation that begins afterwards asks for a
- * new one. Safe for use by many threads.
+ * <p>A session is never replaced silently: what was held under the old one is lost, and only an operation that begins
+ * afterwards asks for a new one. Safe for use by many threads.
  */
 public final class SessionSource {
 
@@ -51,8 +52,8 @@ public final class SessionSource {
     /**
      * Creates it; nothing is opened before {@link #current()}.
      *
-     * @param time the user's scheduler, if it controls the time, as in a simulation. It lets the time pass while a caller waits;
-     *     {@code null} if there is none
+     * @param time the user's scheduler, if it controls the time, as in a simulation. It lets the time pass while a
+     *     caller waits; {@code null} if there is none
      */
     SessionSource(Backend backend, SessionOptions options, Events events, @Nullable EventLoop time) {
         this.backend = backend;
@@ -63,8 +64,8 @@ public final class SessionSource {
     }
 
     /**
-     * Returns the open session, or opens one. The future completes on the session's event loop if the session was not open; callers that wait for the same
-     * session receive it in the order of their calls.
+     * Returns the open session, or opens one. The future completes on the session's event loop if the session was not
+     * open; callers that wait for the same session receive it in the order of their calls.
      */
     CompletableFuture<Session> current() {
         while (true) {
@@ -85,8 +86,8 @@ public final class SessionSource {
     }
 
     /**
-     * Makes a call on the open session. If that session turns out to have expired before the call had an effect, the call is made on the
-     * next one. Completing the returned future by other means cancels the call.
+     * Makes a call on the open session. If that session turns out to have expired before the call had an effect, the
+     * call is made on the next one. Completing the returned future by other means cancels the call.
      */
     <T> CompletableFuture<T> call(Function<Session, CompletableFuture<T>> operation) {
         CompletableFuture<T> result = new CompletableFuture<>();
@@ -133,7 +134,10 @@ public final class SessionSource {
         return new SessionClosedException("this client is closed; open another");
     }
 
-    /** Begins an operation that the caller will wait for, which carries the event loop of the open session, if there is one. */
+    /**
+     * Begins an operation that the caller will wait for, which carries the event loop of the open session, if there is
+     * one.
+     */
     <T> CompletableFuture<T> runUntil(Supplier<CompletableFuture<T>> operation, Duration atMost) {
         EventLoop own = time;
         if (own != null) {
@@ -143,7 +147,10 @@ public final class SessionSource {
         return session == null ? operation.get() : session.eventLoop().runUntil(operation, atMost);
     }
 
-    /** Lets the time pass until something is done, if a scheduler of the user's decides what time it is; does nothing otherwise. */
+    /**
+     * Lets the time pass until something is done, if a scheduler of the user's decides what time it is; does nothing
+     * otherwise.
+     */
     <T extends @Nullable Object> void letTimePass(CompletableFuture<T> until, Duration atMost) {
         EventLoop own = time;
         if (own != null) {
@@ -157,12 +164,16 @@ public final class SessionSource {
     }
 
     /** Returns the open session, or {@code null} if there is none at the moment. */
-    @Nullable Session openSession() {
+    @Nullable
+    Session openSession() {
         Session session = latestSession();
         return session == null || session.state().isTerminal() ? null : session;
     }
 
-    /** Returns the latest session, whether it has ended or not, or {@code null} if it is not there yet or could not be opened. */
+    /**
+     * Returns the latest session, whether it has ended or not, or {@code null} if it is not there yet or could not be
+     * opened.
+     */
     private @Nullable Session latestSession() {
         OpeningSession known = latest.get();
         return known == null ? null : known.ifThere();
@@ -196,7 +207,10 @@ public final class SessionSource {
         return current().thenCompose(open -> backend.endSession(session));
     }
 
-    /** Returns whether {@link #close()} was called. A backend that is closed opens no session either, but may not be the client's. */
+    /**
+     * Returns whether {@link #close()} was called. A backend that is closed opens no session either, but may not be the
+     * client's.
+     */
     boolean isClosed() {
         return closed;
     }
@@ -210,7 +224,8 @@ public final class SessionSource {
         }
         return known.whenThere()
                 .handle((session, failure) -> session)
-                .thenCompose(session -> session == null ? CompletableFuture.<Void>completedFuture(null) : close(session));
+                .thenCompose(
+                        session -> session == null ? CompletableFuture.<Void>completedFuture(null) : close(session));
     }
 
     /** Ends the leases before the session, because the backend grants them to others before its answer arrives here. */

@@ -7,7 +7,10 @@ import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** A task that runs after a delay on a session's time, or when the session ends, which would otherwise swallow the timer. */
+/**
+ * A task that runs after a delay on a session's time, or when the session ends, which would otherwise swallow the
+ * timer.
+ */
 final class SessionTimer implements Subscription {
 
     private final Runnable task;

@@ -1,6 +1,6 @@
 /**
- * Implements {@link io.quorate.recipe.RecipeContext}: the sessions, threads and events of one client. Only {@link
- * io.quorate.Quorate} and its {@code Admin} use this package, which is not exported.
+ * Implements {@link io.quorate.recipe.RecipeContext}: the sessions, threads and events of one client. Only
+ * {@link io.quorate.Quorate} and its {@code Admin} use this package, which is not exported.
  */
 @NullMarked
 package io.quorate.client;

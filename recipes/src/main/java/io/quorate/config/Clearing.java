@@ -7,11 +7,11 @@ import io.quorate.Entry;
 import io.quorate.Guard;
 import io.quorate.Key;
 import io.quorate.Op;
+import io.quorate.internal.EscapingLogger;
 import io.quorate.recipe.Failures;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
-import io.quorate.internal.EscapingLogger;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -24,10 +24,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Removes the remains of large publishes: slots that are neither current nor being filled, and archives without a record.
+ * Removes the remains of large publishes: slots that are neither current nor being filled, and archives without a
+ * record.
  *
- * <p>It reads the head first and the markers of running publishes last, and each commit requires that the head has not changed. So it never
- * removes a slot that has become current in the meantime. It starts again after a refusal at a limit, or a conflict. After another failure, the next large publish removes the rest.
+ * <p>It reads the head first and the markers of running publishes last, and each commit requires that the head has not
+ * changed. So it never removes a slot that has become current in the meantime. It starts again after a refusal at a
+ * limit, or a conflict. After another failure, the next large publish removes the rest.
  */
 final class Clearing {
 

@@ -1,11 +1,10 @@
 package io.quorate.config;
 
-
 /**
  * Decodes the entries of a configuration.
  *
- * <p>Each watcher calls it on one thread at a time. It must not block. The messages of its exceptions are logged and published, so they must
- * not contain secrets.
+ * <p>Each watcher calls it on one thread at a time. It must not block. The messages of its exceptions are logged and
+ * published, so they must not contain secrets.
  *
  * @param <T> an immutable type
  */
@@ -15,16 +14,18 @@ public interface ConfigCodec<T> {
     /**
      * Decodes a whole configuration.
      *
-     * @throws InvalidConfigException if anything is wrong, naming each problem with its path. Any other exception counts as a single problem
+     * @throws InvalidConfigException if anything is wrong, naming each problem with its path. Any other exception
+     *     counts as a single problem
      */
     T decode(ConfigEntries entries);
 
     /**
      * Returns a codec of records, one entry for each component.
      *
-     * <p>The key of a component is its name. The name of a nested component follows after a slash or a dot: {@code pool/maxSize}. Other
-     * spellings may differ in upper and lower case, {@code -} and {@code _}: {@code pool/max-size} also sets {@code pool/maxSize}. Two keys for
-     * one component are an error. The keys of a {@code Map} have only one spelling. Values are text:
+     * <p>The key of a component is its name. The name of a nested component follows after a slash or a dot:
+     * {@code pool/maxSize}. Other spellings may differ in upper and lower case, {@code -} and {@code _}:
+     * {@code pool/max-size} also sets {@code pool/maxSize}. Two keys for one component are an error. The keys of a
+     * {@code Map} have only one spelling. Values are text:
      *
      * <ul>
      *   <li>{@code String}, the primitives and their wrappers, {@code BigDecimal}, {@code URI}; a boolean is
@@ -33,16 +34,16 @@ public interface ConfigCodec<T> {
      *   <li>{@code Duration}, such as {@code 250ms}, {@code 30s}, {@code 5m}, {@code 2h}, {@code 1d} or {@code PT30S};
      *       {@link DataSize}, such as {@code 512B}, {@code 64KiB}, {@code 10MiB}, {@code 2GiB}; {@link Secret};
      *   <li>{@code Optional} of any type, empty if the key is missing;
-     *   <li>{@code List}: one entry with the elements separated by commas, or the elements at {@code hosts/0}, {@code hosts/1} and so on;
-     *       empty if there is none;
+     *   <li>{@code List}: one entry with the elements separated by commas, or the elements at {@code hosts/0},
+     *       {@code hosts/1} and so on; empty if there is none;
      *   <li>{@code Map} from {@code String}: one element for each key; empty if there is none.
      * </ul>
      *
-     * <p>A missing component gets its {@link DefaultValue}. Without one it is an error, and so is a key without a component. An exception of the
-     * record's constructor is an error at its path. All errors are reported at once.
+     * <p>A missing component gets its {@link DefaultValue}. Without one it is an error, and so is a key without a
+     * component. An exception of the record's constructor is an error at its path. All errors are reported at once.
      *
-     * @throws IllegalArgumentException if a component has a type that cannot be decoded, or if the package of the record is not open to
-     *     {@code io.quorate.recipes}
+     * @throws IllegalArgumentException if a component has a type that cannot be decoded, or if the package of the
+     *     record is not open to {@code io.quorate.recipes}
      */
     static <T extends Record> ConfigCodec<T> ofRecord(Class<T> type) {
         return RecordCodec.of(type);

@@ -1,4 +1,5 @@
 package io.quorate.config;
+
 import io.quorate.QuorateListener;
 import io.quorate.internal.Printable;
 

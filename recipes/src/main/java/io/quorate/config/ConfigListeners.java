@@ -6,7 +6,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 
-/** The listeners of one kind of event of a configuration. A listener that throws does not affect the others. Thread-safe. */
+/**
+ * The listeners of one kind of event of a configuration. A listener that throws does not affect the others.
+ * Thread-safe.
+ */
 final class ConfigListeners<E> {
 
     private static final Logger log = EscapingLogger.of(LiveConfig.class);

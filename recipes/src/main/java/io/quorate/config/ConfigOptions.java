@@ -10,8 +10,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * How a {@link ConfigWatcher} reads and checks its configuration. The callback executor of the client calls the codec, the validators and the
- * clock, on one thread at a time for each watcher.
+ * How a {@link ConfigWatcher} reads and checks its configuration. The callback executor of the client calls the codec,
+ * the validators and the clock, on one thread at a time for each watcher.
  *
  * <p>Immutable; made by a {@linkplain #builder builder}.
  */
@@ -167,8 +167,8 @@ public final class ConfigOptions<T> {
         }
 
         /**
-         * Sets the file that keeps the last good snapshot, for a start without the backend. Only its owner can read it, because it may contain
-         * secrets. Its directory must exist, and two processes must not share a file.
+         * Sets the file that keeps the last good snapshot, for a start without the backend. Only its owner can read it,
+         * because it may contain secrets. Its directory must exist, and two processes must not share a file.
          */
         public Builder<T> lastGoodFile(Path value) {
             this.lastGoodFile = Optional.of(value);
@@ -176,23 +176,26 @@ public final class ConfigOptions<T> {
         }
 
         /**
-         * Sets the file in which an operator can override keys by hand: {@code key=value} lines as in a properties file, in UTF-8, or
-         * the document itself for a single entry. It need not exist.
+         * Sets the file in which an operator can override keys by hand: {@code key=value} lines as in a properties
+         * file, in UTF-8, or the document itself for a single entry. It need not exist.
          */
         public Builder<T> overrideFile(Path value) {
             this.overrideFile = Optional.of(value);
             return this;
         }
 
-        /** Sets how often the watcher checks whether the override file has changed; 1 millisecond to 365 days, 5 seconds by default. */
+        /**
+         * Sets how often the watcher checks whether the override file has changed; 1 millisecond to 365 days, 5 seconds
+         * by default.
+         */
         public Builder<T> overridePollInterval(Duration value) {
             this.overridePollInterval = value;
             return this;
         }
 
         /**
-         * Sets how long the watcher waits for the backend at the start before it uses the last good file; zero to 365 days, 2 seconds
-         * by default. It uses the file at once when the backend refuses or cannot be reached.
+         * Sets how long the watcher waits for the backend at the start before it uses the last good file; zero to 365
+         * days, 2 seconds by default. It uses the file at once when the backend refuses or cannot be reached.
          */
         public Builder<T> patience(Duration value) {
             this.patience = value;
@@ -200,8 +203,8 @@ public final class ConfigOptions<T> {
         }
 
         /**
-         * Sets whether {@link ConfigPublisher#status()} shows which revision this instance runs; true by default. It costs one small
-         * write for each revision.
+         * Sets whether {@link ConfigPublisher#status()} shows which revision this instance runs; true by default. It
+         * costs one small write for each revision.
          */
         public Builder<T> publishStatus(boolean value) {
             this.publishStatus = value;
@@ -215,9 +218,9 @@ public final class ConfigOptions<T> {
         }
 
         /**
-         * Adds a validator. It returns everything that is wrong with a value, in words for people and without secrets. A value becomes current
-         * only if every validator returns an empty list. An exception counts as a problem. It must not block.
-         * The watcher checks a refused value again after growing delays of up to 10 seconds.
+         * Adds a validator. It returns everything that is wrong with a value, in words for people and without secrets.
+         * A value becomes current only if every validator returns an empty list. An exception counts as a problem. It
+         * must not block. The watcher checks a refused value again after growing delays of up to 10 seconds.
          */
         public Builder<T> validator(Function<? super T, List<String>> validator) {
             List<Function<? super T, List<String>>> more = new ArrayList<>(validators);

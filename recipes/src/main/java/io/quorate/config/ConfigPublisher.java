@@ -22,13 +22,13 @@ import java.util.stream.Collectors;
 /**
  * Publishes a configuration: changes many keys at once, which watchers see as a whole or not at all.
  *
- * <p>A publish of any size is atomic. If it fits into one commit, the publisher changes the keys in place. A larger one is first written to
- * other keys, and a last commit then makes these current. Each publish leaves a record of the whole configuration with its author and comment.
- * The history keeps the newest {@value ConfigUpdate#HISTORY_LIMIT}.
+ * <p>A publish of any size is atomic. If it fits into one commit, the publisher changes the keys in place. A larger one
+ * is first written to other keys, and a last commit then makes these current. Each publish leaves a record of the whole
+ * configuration with its author and comment. The history keeps the newest {@value ConfigUpdate#HISTORY_LIMIT}.
  *
- * <p>Safe for use by many threads and processes: if two publish an update of the same revision, one of them fails. The blocking methods wait
- * at most for the operation timeout of the client. They must not be called on an event loop, and throw {@link IllegalStateException} there.
- * Futures complete on the callback executor of the client.
+ * <p>Safe for use by many threads and processes: if two publish an update of the same revision, one of them fails. The
+ * blocking methods wait at most for the operation timeout of the client. They must not be called on an event loop, and
+ * throw {@link IllegalStateException} there. Futures complete on the callback executor of the client.
  */
 public interface ConfigPublisher {
 
@@ -49,7 +49,8 @@ public interface ConfigPublisher {
     /**
      * Publishes an update. The future fails as {@link #publish} does. Cancelling it does not cancel the publish.
      *
-     * @throws InvalidKeyException if a key breaks the grammar of keys, or its first segment begins with a dot; nothing was sent
+     * @throws InvalidKeyException if a key breaks the grammar of keys, or its first segment begins with a dot; nothing
+     *     was sent
      */
     CompletableFuture<Publication> publishAsync(ConfigUpdate update);
 
@@ -58,7 +59,8 @@ public interface ConfigPublisher {
      *
      * @throws InvalidKeyException if a key breaks the grammar of keys, or its first segment begins with a dot
      * @throws TooLargeException if a value exceeds the limit of the backend
-     * @throws CommitFailedException if the update names a revision that is not current. Read the configuration again, and decide again
+     * @throws CommitFailedException if the update names a revision that is not current. Read the configuration again,
+     *     and decide again
      * @throws InvalidConfigException if a newer version of Quorate has published the configuration, or it is damaged
      * @throws OutcomeUnknownException if the backend did not answer in time; it may have been published
      * @throws InterruptedException if the thread is interrupted while it waits; it may have been published
@@ -80,7 +82,8 @@ public interface ConfigPublisher {
     CompletableFuture<Publication> rollbackToAsync(long revision, String author);
 
     /**
-     * Publishes the configuration of an earlier revision again, as a new revision. It replaces the current one completely.
+     * Publishes the configuration of an earlier revision again, as a new revision. It replaces the current one
+     * completely.
      *
      * @param author the name of the person; at most 128 characters
      * @throws IllegalArgumentException if the author is too long
@@ -106,8 +109,8 @@ public interface ConfigPublisher {
     CompletableFuture<Status> statusAsync();
 
     /**
-     * Reads which instance runs which revision, and why it refused another one. Shows the instances with a live session whose watcher publishes
-     * its status.
+     * Reads which instance runs which revision, and why it refused another one. Shows the instances with a live session
+     * whose watcher publishes its status.
      *
      * @throws TimeoutExceededException if the backend did not answer in time
      * @throws InterruptedException if the thread is interrupted while it waits

@@ -8,10 +8,11 @@ import java.util.Set;
  * A configuration at one revision, decoded and validated.
  *
  * @param value the decoded value
- * @param revision the revision of the last commit that changed the configuration; 0 if nothing is published. All instances see the same
- *     revision of a publish, and {@link ConfigPublisher#rollbackTo} accepts it
+ * @param revision the revision of the last commit that changed the configuration; 0 if nothing is published. All
+ *     instances see the same revision of a publish, and {@link ConfigPublisher#rollbackTo} accepts it
  * @param origin where the watcher read it
- * @param overriddenKeys the keys that an operator's override file has set; empty unless the origin is {@link Origin#OVERRIDE_FILE}
+ * @param overriddenKeys the keys that an operator's override file has set; empty unless the origin is
+ *     {@link Origin#OVERRIDE_FILE}
  * @param loadedAt the time at which this process read it, by the clock of {@link ConfigOptions}; for display
  */
 public record ConfigSnapshot<T>(T value, long revision, Origin origin, Set<String> overriddenKeys, Instant loadedAt) {

@@ -13,9 +13,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The entries of a configuration's subtree at one revision.
  *
- * <p>The value of the root, the {@link Head}, names the slot that contains the current keys. Children of the root that begin with a dot are
- * slots. The entries of other slots belong to a publish in progress, or to an old one. Without a head, for example in a tree that another tool
- * has created, the keys are below the root itself. Entries without a value are only parents.
+ * <p>The value of the root, the {@link Head}, names the slot that contains the current keys. Children of the root that
+ * begin with a dot are slots. The entries of other slots belong to a publish in progress, or to an old one. Without a
+ * head, for example in a tree that another tool has created, the keys are below the root itself. Entries without a
+ * value are only parents.
  *
  * @param rootEntry the entry of the root, or null if it does not exist
  * @param all all entries below the root
@@ -65,7 +66,9 @@ record ConfigTree(Key root, @Nullable Entry rootEntry, Head head, SortedMap<Key,
         return new ConfigPublisher.Content(revision(current.values()), ConfigEntries.of(values(current)));
     }
 
-    /** Returns the revision of the last commit that changed the current entries, except for deletions without a publish. */
+    /**
+     * Returns the revision of the last commit that changed the current entries, except for deletions without a publish.
+     */
     private long revision(Collection<Entry> current) {
         long revision = head.number() == 0 || rootEntry == null ? 0 : rootEntry.modRevision();
         for (Entry entry : current) {

@@ -14,8 +14,8 @@ import java.util.TreeMap;
 /**
  * A change to publish: keys to set, keys to remove, and the revision that it is based on. Immutable.
  *
- * <p>Keys are relative to the configuration. They follow the grammar of {@link io.quorate.Key}, and their first segment must not begin with a
- * dot. The publisher checks that.
+ * <p>Keys are relative to the configuration. They follow the grammar of {@link io.quorate.Key}, and their first segment
+ * must not begin with a dot. The publisher checks that.
  */
 public final class ConfigUpdate {
 

@@ -16,14 +16,15 @@ import java.util.function.Consumer;
 /**
  * Keeps a configuration up to date: holds the newest snapshot that decodes and that every validator accepts.
  *
- * <p>A snapshot never mixes two states: the watcher sees all keys of a commit or none. A configuration that does not decode or that a
- * validator refuses never becomes current. The last good snapshot stays, and the rejection lists the reasons. The snapshot also stays while
- * the backend cannot be reached. The watcher follows its client from session to session, and catches up by itself.
+ * <p>A snapshot never mixes two states: the watcher sees all keys of a commit or none. A configuration that does not
+ * decode or that a validator refuses never becomes current. The last good snapshot stays, and the rejection lists the
+ * reasons. The snapshot also stays while the backend cannot be reached. The watcher follows its client from session to
+ * session, and catches up by itself.
  *
  * <p>A watcher reports states, not events: it may skip intermediate values, but the latest one always arrives.
  *
- * <p>The callback executor of the client decodes, validates, accesses files and calls the listeners, one task at a time for each watcher.
- * Safe for use by many threads.
+ * <p>The callback executor of the client decodes, validates, accesses files and calls the listeners, one task at a time
+ * for each watcher. Safe for use by many threads.
  */
 public interface ConfigWatcher<T> extends AutoCloseable {
 
@@ -33,7 +34,8 @@ public interface ConfigWatcher<T> extends AutoCloseable {
     /**
      * Returns the current snapshot; a volatile read.
      *
-     * @throws IllegalStateException if there is none yet, with the reason. {@link #await} the first one at the start, or use {@link #latest()}
+     * @throws IllegalStateException if there is none yet, with the reason. {@link #await} the first one at the start,
+     *     or use {@link #latest()}
      */
     ConfigSnapshot<T> current();
 
@@ -41,8 +43,8 @@ public interface ConfigWatcher<T> extends AutoCloseable {
     Optional<ConfigSnapshot<T>> latest();
 
     /**
-     * Returns a future of the first snapshot, which completes on the callback executor. It fails with {@link IllegalStateException} if the
-     * watcher is closed before there is one. Cancelling it has no other effect.
+     * Returns a future of the first snapshot, which completes on the callback executor. It fails with
+     * {@link IllegalStateException} if the watcher is closed before there is one. Cancelling it has no other effect.
      */
     CompletableFuture<ConfigSnapshot<T>> first();
 
@@ -51,15 +53,15 @@ public interface ConfigWatcher<T> extends AutoCloseable {
      *
      * @throws TimeoutExceededException if the time is over, with the reason as far as it is known
      * @throws InterruptedException if the thread is interrupted while it waits
-     * @throws IllegalStateException if there is no snapshot and the watcher is closed, or the caller runs on an event loop, which would wait
-     *     for itself
+     * @throws IllegalStateException if there is no snapshot and the watcher is closed, or the caller runs on an event
+     *     loop, which would wait for itself
      */
     ConfigSnapshot<T> await(Duration atMost) throws InterruptedException;
 
     /**
-     * Registers a listener of snapshots that become current. Its first call reports the current snapshot, if there is one. Each later snapshot
-     * follows once and in order. While a listener is busy, the changes for this watcher are merged into one. If a listener throws, the client
-     * logs it.
+     * Registers a listener of snapshots that become current. Its first call reports the current snapshot, if there is
+     * one. Each later snapshot follows once and in order. While a listener is busy, the changes for this watcher are
+     * merged into one. If a listener throws, the client logs it.
      */
     Subscription onChange(Consumer<Change<T>> listener);
 
@@ -69,12 +71,15 @@ public interface ConfigWatcher<T> extends AutoCloseable {
     /** Returns the reason why the newest state is not current; empty if it is, or if the watcher has seen none. */
     Optional<Rejection> rejection();
 
-    /** Returns whether the watcher has a connected session and has received the state on it. If not, the snapshot may be out of date. */
+    /**
+     * Returns whether the watcher has a connected session and has received the state on it. If not, the snapshot may be
+     * out of date.
+     */
     boolean isConnected();
 
     /**
-     * Stops watching, and removes the status entry. Idempotent, may be called in a callback, and does not wait. The current snapshot remains
-     * readable.
+     * Stops watching, and removes the status entry. Idempotent, may be called in a callback, and does not wait. The
+     * current snapshot remains readable.
      */
     @Override
     void close();
@@ -103,8 +108,8 @@ public interface ConfigWatcher<T> extends AutoCloseable {
      *
      * @param before the snapshot before it; empty in the first call of a listener
      * @param after the snapshot that is current now
-     * @param changedKeys the keys that were added, removed or modified, relative to the configuration. Empty if a commit wrote the same values
-     *     again
+     * @param changedKeys the keys that were added, removed or modified, relative to the configuration. Empty if a
+     *     commit wrote the same values again
      */
     record Change<T>(Optional<ConfigSnapshot<T>> before, ConfigSnapshot<T> after, Set<String> changedKeys) {
 

@@ -1,9 +1,9 @@
 package io.quorate.config;
-import io.quorate.recipe.Fields;
 
 import io.quorate.Bytes;
 import io.quorate.Key;
 import io.quorate.internal.PlainText;
+import io.quorate.recipe.Fields;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -40,7 +40,8 @@ record Head(long number, String slot, String author, String comment) {
     /**
      * Reads the value of a root; empty if no publisher has written it.
      *
-     * @throws InvalidConfigException if a newer version has written it or it is damaged, because the current slot is unknown then
+     * @throws InvalidConfigException if a newer version has written it or it is damaged, because the current slot is
+     *     unknown then
      */
     static Optional<Head> parse(Key root, Bytes value) {
         String heading = PlainText.of(value.toByteArray()).lines().findFirst().orElse("");

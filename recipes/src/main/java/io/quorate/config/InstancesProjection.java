@@ -1,12 +1,12 @@
 package io.quorate.config;
-import java.util.SortedMap;
-import io.quorate.Key;
-import io.quorate.Entry;
 
+import io.quorate.Entry;
+import io.quorate.Key;
 import io.quorate.config.ConfigPublisher.Status.Instance;
 import io.quorate.recipe.Projection;
 import io.quorate.spi.WatchBatch;
 import java.util.List;
+import java.util.SortedMap;
 
 /** Computes which instances watch a configuration, and which revision each of them runs. */
 public final class InstancesProjection implements Projection<List<Instance>> {

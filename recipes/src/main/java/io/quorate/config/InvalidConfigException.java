@@ -5,8 +5,8 @@ import io.quorate.internal.Printable;
 import java.util.List;
 
 /**
- * A configuration cannot be used: its entries do not decode or are damaged, or the history no longer keeps the requested revision. The
- * message and the problems never contain secrets.
+ * A configuration cannot be used: its entries do not decode or are damaged, or the history no longer keeps the
+ * requested revision. The message and the problems never contain secrets.
  */
 public final class InvalidConfigException extends QuorateException {
 

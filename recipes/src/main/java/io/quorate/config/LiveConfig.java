@@ -1,5 +1,4 @@
 package io.quorate.config;
-import io.quorate.internal.KeySpelling;
 
 import static io.quorate.internal.Printable.printable;
 
@@ -7,15 +6,16 @@ import io.quorate.QuorateException;
 import io.quorate.QuorateListener;
 import io.quorate.Subscription;
 import io.quorate.TimeoutExceededException;
+import io.quorate.internal.EscapingLogger;
+import io.quorate.internal.KeySpelling;
 import io.quorate.recipe.Backoff;
-import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.PersistentWatch;
-import io.quorate.recipe.Timer;
+import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.SerialExecutor;
+import io.quorate.recipe.Timer;
 import io.quorate.spi.Session;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
-import io.quorate.internal.EscapingLogger;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,11 +29,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Watches one configuration: combines the published entries or the last good file with the override file, and makes the newest valid
- * combination current.
+ * Watches one configuration: combines the published entries or the last good file with the override file, and makes the
+ * newest valid combination current.
  *
- * <p>The event loop runs one task at a time on the client's callback executor: batches, files, timers, decoding and listeners. It confines all
- * state except the published fields. If user code throws, only the step that called it fails, and the next event is processed as usual.
+ * <p>The event loop runs one task at a time on the client's callback executor: batches, files, timers, decoding and
+ * listeners. It confines all state except the published fields. If user code throws, only the step that called it
+ * fails, and the next event is processed as usual.
  */
 public final class LiveConfig<T> implements ConfigWatcher<T>, PersistentWatch.Listener {
 
@@ -179,7 +180,9 @@ public final class LiveConfig<T> implements ConfigWatcher<T>, PersistentWatch.Li
         if (snapshot != null) {
             return snapshot;
         }
-        return context.await(atMost, first::copy,
+        return context.await(
+                atMost,
+                first::copy,
                 () -> new TimeoutExceededException("waiting for configuration '" + name + "'", atMost, whyNotYet()));
     }
 
@@ -231,8 +234,8 @@ public final class LiveConfig<T> implements ConfigWatcher<T>, PersistentWatch.Li
             nextPoll.cancel();
             nextAttempt.cancel();
             status.close();
-            first.completeExceptionally(
-                    new IllegalStateException(printable("the watcher of configuration '" + name + "' is closed; create another")));
+            first.completeExceptionally(new IllegalStateException(
+                    printable("the watcher of configuration '" + name + "' is closed; create another")));
         });
     }
 
@@ -358,7 +361,10 @@ public final class LiveConfig<T> implements ConfigWatcher<T>, PersistentWatch.Li
         evaluate();
     }
 
-    /** Called when the backend has the same content as the last good file. The snapshot changes only its origin, so listeners need no call. */
+    /**
+     * Called when the backend has the same content as the last good file. The snapshot changes only its origin, so
+     * listeners need no call.
+     */
     private void confirmOrigin(Source before, Source now) {
         ConfigSnapshot<T> snapshot = current;
         if (!before.equals(good) || before.origin() == now.origin()) {
@@ -510,8 +516,7 @@ public final class LiveConfig<T> implements ConfigWatcher<T>, PersistentWatch.Li
         log.info("Configuration '{}' runs revision {} from {}", name, after.revision(), after.origin());
         first.complete(after);
         changeListeners.callAll(change);
-        context
-                .emit(new ConfigEvent.Adopted(QuorateListener.Event.familyOf(name), after.revision(), after.origin()));
+        context.emit(new ConfigEvent.Adopted(QuorateListener.Event.familyOf(name), after.revision(), after.origin()));
         publishStatus();
     }
 

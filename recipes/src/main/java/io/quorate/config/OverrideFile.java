@@ -1,9 +1,9 @@
 package io.quorate.config;
-import io.quorate.internal.KeySpelling;
 
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.Bytes;
+import io.quorate.internal.KeySpelling;
 import io.quorate.internal.PlainText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,8 +47,8 @@ final class OverrideFile {
     }
 
     /**
-     * Returns the overrides with the keys as they are spelled in the base. If two overrides have the same target, they keep their spellings, and the
-     * codec refuses them.
+     * Returns the overrides with the keys as they are spelled in the base. If two overrides have the same target, they
+     * keep their spellings, and the codec refuses them.
      */
     static ConfigEntries matching(ConfigEntries overrides, ConfigEntries base, KeySpelling spelling) {
         if (overrides.isEmpty()) {

@@ -17,7 +17,8 @@ import java.util.regex.Pattern;
  * The record of one publish in the history. The publishing commit creates its entry, so both have the same revision.
  *
  * @param number the number of the publish
- * @param content the whole configuration in the {@link ContentForm}; empty if it is too large and therefore in the archive
+ * @param content the whole configuration in the {@link ContentForm}; empty if it is too large and therefore in the
+ *     archive
  */
 record PublicationRecord(long number, String author, String comment, Optional<byte[]> content) {
 
@@ -34,8 +35,8 @@ record PublicationRecord(long number, String author, String comment, Optional<by
     }
 
     /**
-     * Returns the name of a large publish, for its record, archive and slot. The name ends with the revision of the publish's entry in the staging
-     * area, or another unique text.
+     * Returns the name of a large publish, for its record, archive and slot. The name ends with the revision of the
+     * publish's entry in the staging area, or another unique text.
      */
     static String nameOf(long number, String unique) {
         return nameOf(number) + ARCHIVED + unique;

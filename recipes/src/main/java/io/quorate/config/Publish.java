@@ -22,12 +22,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Publishes one update: reads the configuration, computes the new one, and commits it on the condition that nothing has changed. Otherwise it
- * starts again.
+ * Publishes one update: reads the configuration, computes the new one, and commits it on the condition that nothing has
+ * changed. Otherwise it starts again.
  */
 final class Publish {
 
-    /** The number of attempts. If all fail, the reason is not another publisher but a tree that does not permit the change. */
+    /**
+     * The number of attempts. If all fail, the reason is not another publisher but a tree that does not permit the
+     * change.
+     */
     private static final int MAX_ATTEMPTS = 100;
 
     private final Session session;
@@ -75,7 +78,10 @@ final class Publish {
         return new Draft(tree, before, after, head, outdated);
     }
 
-    /** Entries of other programs have no number. They may have children, and their deletion would then fail the whole commit. */
+    /**
+     * Entries of other programs have no number. They may have children, and their deletion would then fail the whole
+     * commit.
+     */
     private static boolean isOutdated(long number, long oldestKept) {
         return number >= 0 && number < oldestKept;
     }
@@ -117,7 +123,8 @@ final class Publish {
         CompletableFuture<Optional<Entry>> record = session.get(recordKey, Read.ANY);
         Supplier<CompletableFuture<Optional<Entry>>> again = () -> session.get(recordKey, Read.ANY);
         // The failure of the read must not become that of a publish that has happened.
-        return result.thenCompose(committed -> record.exceptionallyCompose(refusal -> Failures.retryUntilServed(session, again))
+        return result.thenCompose(committed -> record.exceptionallyCompose(
+                        refusal -> Failures.retryUntilServed(session, again))
                 .exceptionally(failure -> Optional.empty())
                 .thenApply(entry -> new ConfigPublisher.Publication(
                         committed.revision(),

@@ -1,7 +1,7 @@
 package io.quorate.config;
-import io.quorate.internal.KeySpelling;
 
 import io.quorate.Bytes;
+import io.quorate.internal.KeySpelling;
 import io.quorate.internal.PlainText;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
  * Removes the values of a configuration from the reasons why it was refused.
  *
  * <p>Reasons appear in logs, in the backend and in the inspector, and any value may be a secret. Quorate's own codecs
- * repeat no value, but the exceptions of the JDK do, and the user's code passes them on. So this class masks each value,
- * each element of a list, and each text that follows a key in a document. It cannot recognize a part of a value.
+ * repeat no value, but the exceptions of the JDK do, and the user's code passes them on. So this class masks each
+ * value, each element of a list, and each text that follows a key in a document. It cannot recognize a part of a value.
  */
 final class Redaction {
 

@@ -1,7 +1,8 @@
 package io.quorate.config;
 
 /**
- * A text that must not reach a log. {@link #toString()} hides it, also within a record, and no error message repeats it.
+ * A text that must not reach a log. {@link #toString()} hides it, also within a record, and no error message repeats
+ * it.
  */
 public final class Secret {
 

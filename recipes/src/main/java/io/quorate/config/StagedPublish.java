@@ -17,11 +17,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Publishes an update that does not fit into one commit: writes the whole configuration into a new slot that no reader uses yet, and then
- * makes that slot current with one commit.
+ * Publishes an update that does not fit into one commit: writes the whole configuration into a new slot that no reader
+ * uses yet, and then makes that slot current with one commit.
  *
- * <p>A session-owned marker protects the slot while it is being filled. The last commit requires the marker. So a publisher whose session has
- * ended cannot make a slot current that another client is removing.
+ * <p>A session-owned marker protects the slot while it is being filled. The last commit requires the marker. So a
+ * publisher whose session has ended cannot make a slot current that another client is removing.
  */
 final class StagedPublish {
 

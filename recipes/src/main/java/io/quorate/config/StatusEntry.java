@@ -1,5 +1,4 @@
 package io.quorate.config;
-import io.quorate.recipe.Fields;
 
 import static io.quorate.internal.Printable.printable;
 
@@ -11,9 +10,10 @@ import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.QuorateException;
 import io.quorate.SessionId;
-import io.quorate.recipe.Failures;
-import io.quorate.spi.Session;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.recipe.Failures;
+import io.quorate.recipe.Fields;
+import io.quorate.spi.Session;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Publishes the status of one watcher, in an entry that its session owns. There is at most one write at a time; the next one includes all changes
- * since. Confined to the event loop of the watcher.
+ * Publishes the status of one watcher, in an entry that its session owns. There is at most one write at a time; the
+ * next one includes all changes since. Confined to the event loop of the watcher.
  */
 final class StatusEntry {
 

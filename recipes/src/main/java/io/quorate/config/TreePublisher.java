@@ -213,6 +213,7 @@ public final class TreePublisher implements ConfigPublisher {
 
     private ConfigPublisher.Publication awaitWrite(Supplier<CompletableFuture<ConfigPublisher.Publication>> write)
             throws InterruptedException {
-        return context.awaitChange("publishing configuration '" + name + "'", "check its history before you retry", write);
+        return context.awaitChange(
+                "publishing configuration '" + name + "'", "check its history before you retry", write);
     }
 }

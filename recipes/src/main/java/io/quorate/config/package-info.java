@@ -1,8 +1,8 @@
 /**
  * Live configuration: typed and validated snapshots that survive an outage of the backend.
  *
- * <p>A {@link io.quorate.config.ConfigWatcher} holds the newest valid configuration. A {@link io.quorate.config.ConfigPublisher} changes many
- * keys at once, and keeps a history.
+ * <p>A {@link io.quorate.config.ConfigWatcher} holds the newest valid configuration. A
+ * {@link io.quorate.config.ConfigPublisher} changes many keys at once, and keeps a history.
  */
 @NullMarked
 package io.quorate.config;

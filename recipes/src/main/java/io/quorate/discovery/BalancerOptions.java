@@ -126,23 +126,26 @@ public final class BalancerOptions {
         }
 
         /**
-         * Sets the zone of this client. Calls go to instances in this zone; to others only if it has none, or more than half of them are ejected. By
-         * default calls go to all instances.
+         * Sets the zone of this client. Calls go to instances in this zone; to others only if it has none, or more than
+         * half of them are ejected. By default calls go to all instances.
          */
         public Builder zone(String value) {
             this.zone = Optional.of(value);
             return this;
         }
 
-        /** Sets after how many consecutive failures an instance is ejected; at least 1, {@value #DEFAULT_FAILURES_TO_EJECT} by default. */
+        /**
+         * Sets after how many consecutive failures an instance is ejected; at least 1,
+         * {@value #DEFAULT_FAILURES_TO_EJECT} by default.
+         */
         public Builder failuresToEject(int value) {
             this.failuresToEject = value;
             return this;
         }
 
         /**
-         * Sets for how long an instance is ejected the first time; 1 millisecond to 1 day, 30 seconds by default. If its next call fails, it is
-         * ejected for twice that time, then for three times, and so on up to ten times.
+         * Sets for how long an instance is ejected the first time; 1 millisecond to 1 day, 30 seconds by default. If
+         * its next call fails, it is ejected for twice that time, then for three times, and so on up to ten times.
          */
         public Builder ejectionTime(Duration value) {
             this.ejectionTime = value;
@@ -150,8 +153,9 @@ public final class BalancerOptions {
         }
 
         /**
-         * Sets which exceptions are failures of the instance. By default these are all except errors, interrupts and cancellations. Leave out
-         * exceptions that say something about the request alone. Called by the thread that reports the failure.
+         * Sets which exceptions are failures of the instance. By default these are all except errors, interrupts and
+         * cancellations. Leave out exceptions that say something about the request alone. Called by the thread that
+         * reports the failure.
          */
         public Builder failureException(Predicate<? super Throwable> value) {
             this.failureException = value;
@@ -159,15 +163,17 @@ public final class BalancerOptions {
         }
 
         /**
-         * Sets a file that keeps the latest instances, for a start while the backend is down. Each service and process needs its own. By
-         * default there is none.
+         * Sets a file that keeps the latest instances, for a start while the backend is down. Each service and process
+         * needs its own. By default there is none.
          */
         public Builder lastGoodFile(Path value) {
             this.lastGoodFile = Optional.of(value);
             return this;
         }
 
-        /** Sets how long to wait for the backend before the last good file is used; 0 to 1 day, 2 seconds by default. */
+        /**
+         * Sets how long to wait for the backend before the last good file is used; 0 to 1 day, 2 seconds by default.
+         */
         public Builder patience(Duration value) {
             this.patience = value;
             return this;

@@ -11,9 +11,10 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The entry of a service whose revision says when an instance was closed last.
  *
- * <p>A watch may skip the state in which an instance drains. The instance therefore writes the marker after it has marked
- * itself as draining, and before it removes its entry. A caller that has skipped that state sees the marker change in the
- * batch in which the instance disappears. The marker outlives the session, because the process usually ends at once.
+ * <p>A watch may skip the state in which an instance drains. The instance therefore writes the marker after it has
+ * marked itself as draining, and before it removes its entry. A caller that has skipped that state sees the marker
+ * change in the batch in which the instance disappears. The marker outlives the session, because the process usually
+ * ends at once.
  *
  * <p>An object of this class follows the marker for one watch. Used by one thread at a time.
  */

@@ -26,7 +26,8 @@ public record Endpoint(String host, int port) {
     /**
      * Removes the brackets of an IPv6 address.
      *
-     * @throws IllegalArgumentException if the host or the port is invalid, or if the host stands for all addresses of a machine
+     * @throws IllegalArgumentException if the host or the port is invalid, or if the host stands for all addresses of a
+     *     machine
      */
     public Endpoint {
         if (host.startsWith("[") && host.endsWith("]")) {

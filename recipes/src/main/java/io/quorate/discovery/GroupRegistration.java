@@ -7,10 +7,10 @@ import io.quorate.Key;
 import io.quorate.Subscription;
 import io.quorate.discovery.ServiceSnapshot.Instance;
 import io.quorate.group.Membership;
-import io.quorate.recipe.RecipeContext;
 import io.quorate.group.QueueMembership;
-import io.quorate.spi.Session;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.spi.Session;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -21,7 +21,10 @@ public final class GroupRegistration implements ServiceRegistration {
 
     private static final Logger log = EscapingLogger.of(GroupRegistration.class);
 
-    /** With a shorter drain time, {@code close()} still waits this long for the backend to confirm that the instance leaves. */
+    /**
+     * With a shorter drain time, {@code close()} still waits this long for the backend to confirm that the instance
+     * leaves.
+     */
     private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(2);
 
     private final RecipeContext context;
@@ -36,7 +39,8 @@ public final class GroupRegistration implements ServiceRegistration {
 
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
 
-    private GroupRegistration(RecipeContext context, String name, Key group, Endpoint endpoint, RegistrationOptions options) {
+    private GroupRegistration(
+            RecipeContext context, String name, Key group, Endpoint endpoint, RegistrationOptions options) {
         this.context = context;
         this.group = group;
         this.endpoint = requireNonNull(endpoint, "endpoint");
@@ -106,10 +110,11 @@ public final class GroupRegistration implements ServiceRegistration {
         CompletableFuture<Void> draining = membership.whenWritten();
         CompletableFuture<Void> noticed = new CompletableFuture<>();
         Subscription unused = context.schedule(drainTime, () -> noticed.complete(null));
-        Subscription timeout = context.schedule(drainTime.compareTo(CONFIRMATION_TIMEOUT) > 0 ? drainTime : CONFIRMATION_TIMEOUT, () -> {
-                            draining.complete(null);
-                            drained.complete(null);
-                        });
+        Subscription timeout = context.schedule(
+                drainTime.compareTo(CONFIRMATION_TIMEOUT) > 0 ? drainTime : CONFIRMATION_TIMEOUT, () -> {
+                    draining.complete(null);
+                    drained.complete(null);
+                });
         var unusedEnd = draining.thenCompose(done -> writeMarker())
                 .exceptionally(failure -> {
                     log.info("Callers may take the end of the {} for a crash: {}", this, failure.getMessage());

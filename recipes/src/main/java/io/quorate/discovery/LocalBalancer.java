@@ -1,16 +1,16 @@
 package io.quorate.discovery;
-import io.quorate.Bytes;
 
 import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.BackendUnavailableException;
+import io.quorate.Bytes;
 import io.quorate.Key;
 import io.quorate.Subscription;
-import io.quorate.recipe.RecipeContext;
-import io.quorate.recipe.Failures;
-import io.quorate.recipe.CachingWatcher;
 import io.quorate.internal.StripedRandom;
+import io.quorate.recipe.CachingWatcher;
+import io.quorate.recipe.Failures;
+import io.quorate.recipe.RecipeContext;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -51,8 +51,9 @@ public final class LocalBalancer extends CachingWatcher<ServiceSnapshot> impleme
         Optional<ServiceFile> lastGood =
                 options.lastGoodFile().map(path -> new ServiceFile(path, name, context.callbackExecutor()));
         LocalBalancer balancer = new LocalBalancer(context, name, group, options, new CloseMarker(group), lastGood);
-        lastGood.ifPresent(file -> balancer.fileTimer = context.schedule(options.patience(), () -> context.callbackExecutor()
-                                .execute(() -> file.read().ifPresent(balancer::beginWith))));
+        lastGood.ifPresent(file -> balancer.fileTimer = context.schedule(
+                options.patience(),
+                () -> context.callbackExecutor().execute(() -> file.read().ifPresent(balancer::beginWith))));
         balancer.begin();
         return balancer;
     }

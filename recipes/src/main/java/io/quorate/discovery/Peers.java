@@ -1,10 +1,10 @@
 package io.quorate.discovery;
 
 import io.quorate.discovery.ServiceSnapshot.Instance;
+import io.quorate.internal.EscapingLogger;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.Timer;
 import io.quorate.spi.Ticker;
-import io.quorate.internal.EscapingLogger;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.PortUnreachableException;
@@ -23,15 +23,18 @@ import org.slf4j.Logger;
 /**
  * The instances of a service as this client sees them: which are registered, which are missing, and which are ejected.
  *
- * <p>A call reads the selection from a volatile field. A lock guards everything else, which changes only with the registrations and when
- * instances fail.
+ * <p>A call reads the selection from a volatile field. A lock guards everything else, which changes only with the
+ * registrations and when instances fail.
  */
 final class Peers {
 
     /** Instances that vanish within this time count as having vanished together. */
     static final Duration TOGETHER = Duration.ofMinutes(1);
 
-    /** For how long an instance without a registration is kept. Its answers do not count: another service may have its address. */
+    /**
+     * For how long an instance without a registration is kept. Its answers do not count: another service may have its
+     * address.
+     */
     static final Duration KEPT = Duration.ofMinutes(10);
 
     private static final Logger log = EscapingLogger.of(Peers.class);
@@ -109,8 +112,8 @@ final class Peers {
     /**
      * Adopts the latest registrations.
      *
-     * @param afterClose whether an instance was closed since the previous snapshot. The instances that disappear now are then
-     *     not kept, because any of them may be that one
+     * @param afterClose whether an instance was closed since the previous snapshot. The instances that disappear now
+     *     are then not kept, because any of them may be that one
      */
     void follow(ServiceSnapshot snapshot, boolean afterClose) {
         Map<Endpoint, Instance> registered = new LinkedHashMap<>();
@@ -218,7 +221,9 @@ final class Peers {
         return all.values().stream().filter(peer -> isRegistered(peer) || (peer.isMissing() && keepsMissing));
     }
 
-    /** Returns the instances to call: those that are not ejected, and of the own zone unless most of that is ejected. */
+    /**
+     * Returns the instances to call: those that are not ejected, and of the own zone unless most of that is ejected.
+     */
     private List<Peer> preferred() {
         List<Peer> near = listed().filter(peer ->
                         options.zone().isPresent() && peer.instance().zone().equals(options.zone()))

@@ -95,8 +95,8 @@ public final class RegistrationOptions {
         }
 
         /**
-         * Sets the zone that the instance runs in, such as {@code eu-west-1b}; 1 to 64 printable characters. Callers prefer instances in their
-         * own zone. By default there is none.
+         * Sets the zone that the instance runs in, such as {@code eu-west-1b}; 1 to 64 printable characters. Callers
+         * prefer instances in their own zone. By default there is none.
          */
         public Builder zone(String value) {
             this.zone = Optional.of(value);
@@ -104,8 +104,9 @@ public final class RegistrationOptions {
         }
 
         /**
-         * Sets how many calls this instance gets in proportion to others; 1 to {@value #MAX_WEIGHT}, {@value #DEFAULT_WEIGHT} by default. An
-         * instance with weight 10 gets a tenth of the calls of one with the default.
+         * Sets how many calls this instance gets in proportion to others; 1 to {@value #MAX_WEIGHT},
+         * {@value #DEFAULT_WEIGHT} by default. An instance with weight 10 gets a tenth of the calls of one with the
+         * default.
          */
         public Builder weight(int value) {
             this.weight = value;
@@ -113,9 +114,9 @@ public final class RegistrationOptions {
         }
 
         /**
-         * Sets how long the instance stays registered after it has been closed, marked as one that takes no new calls; 0 to 1 hour, 5 seconds
-         * by default. Callers have this time to notice. With a shorter time, {@code close()} still waits up to 2 seconds for the
-         * backend to confirm that the instance leaves.
+         * Sets how long the instance stays registered after it has been closed, marked as one that takes no new calls;
+         * 0 to 1 hour, 5 seconds by default. Callers have this time to notice. With a shorter time, {@code close()}
+         * still waits up to 2 seconds for the backend to confirm that the instance leaves.
          */
         public Builder drainTime(Duration value) {
             this.drainTime = value;

@@ -29,8 +29,8 @@ final class Selection {
     }
 
     /**
-     * Returns the instance for the next call: the first of two that are drawn by their weights, unless the second one has no more to do for its
-     * weight even with this call.
+     * Returns the instance for the next call: the first of two that are drawn by their weights, unless the second one
+     * has no more to do for its weight even with this call.
      *
      * @param random a random number, each half of which draws one instance
      */
@@ -56,8 +56,8 @@ final class Selection {
     }
 
     /**
-     * Returns the instance of a key, by weighted rendezvous hashing: each instance has a score for the key, and the highest one wins. So a key
-     * moves only if its instance leaves, or a new one has a higher score.
+     * Returns the instance of a key, by weighted rendezvous hashing: each instance has a score for the key, and the
+     * highest one wins. So a key moves only if its instance leaves, or a new one has a higher score.
      */
     Peer chooseFor(String key) {
         long hash = hashOf(key);

@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.Bytes;
 import io.quorate.discovery.ServiceSnapshot.Instance;
+import io.quorate.internal.EscapingLogger;
 import io.quorate.internal.LastGoodFile;
 import io.quorate.recipe.SerialExecutor;
-import io.quorate.internal.EscapingLogger;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -21,7 +21,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Keeps the latest instances of a service in a file. A file that cannot be used is logged, and the balancer works without it. */
+/**
+ * Keeps the latest instances of a service in a file. A file that cannot be used is logged, and the balancer works
+ * without it.
+ */
 final class ServiceFile {
 
     private static final Logger log = EscapingLogger.of(ServiceFile.class);

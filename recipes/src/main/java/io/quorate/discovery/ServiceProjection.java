@@ -2,11 +2,11 @@ package io.quorate.discovery;
 
 import io.quorate.Key;
 import io.quorate.discovery.ServiceSnapshot.Instance;
-import io.quorate.group.GroupSnapshot;
-import io.quorate.recipe.Projection;
 import io.quorate.group.GroupProjection;
-import io.quorate.spi.WatchBatch;
+import io.quorate.group.GroupSnapshot;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.recipe.Projection;
+import io.quorate.spi.WatchBatch;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The registration of this instance in a service.
  *
- * <p>It begins when it is created, and registers the instance again by itself whenever its session has expired or its entry was deleted. A
- * lost connection does not change it. Safe for use by many threads.
+ * <p>It begins when it is created, and registers the instance again by itself whenever its session has expired or its
+ * entry was deleted. A lost connection does not change it. Safe for use by many threads.
  */
 public interface ServiceRegistration extends AutoCloseable {
 
@@ -24,16 +24,17 @@ public interface ServiceRegistration extends AutoCloseable {
     /**
      * Takes this instance out of the service. Idempotent.
      *
-     * <p>Callers that see the change send no new calls. The entry disappears after the {@linkplain RegistrationOptions#drainTime() drain
-     * time}, and callers that have missed this time still learn that the instance has left and has not crashed. The future completes when
-     * the entry is gone or the session has ended; it never fails. Stop the server after that.
+     * <p>Callers that see the change send no new calls. The entry disappears after the
+     * {@linkplain RegistrationOptions#drainTime() drain time}, and callers that have missed this time still learn that
+     * the instance has left and has not crashed. The future completes when the entry is gone or the session has ended;
+     * it never fails. Stop the server after that.
      */
     CompletableFuture<Void> closeAsync();
 
     /**
-     * Takes this instance out of the service as {@link #closeAsync()} does, and waits until the drain time is over. Stop the server after
-     * that. A call in a callback, on an event loop or by an interrupted thread does not wait. Closing the client does the same for all its
-     * registrations.
+     * Takes this instance out of the service as {@link #closeAsync()} does, and waits until the drain time is over.
+     * Stop the server after that. A call in a callback, on an event loop or by an interrupted thread does not wait.
+     * Closing the client does the same for all its registrations.
      */
     @Override
     void close();

@@ -4,12 +4,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The registered instances of a service at one revision. All clients that see a service at the same revision see the same instances.
+ * The registered instances of a service at one revision. All clients that see a service at the same revision see the
+ * same instances.
  *
  * @param revision the revision at which these were the instances; 0 if there are none
  * @param origin where the client has read them
- * @param instances the instances in the order in which they registered. One that has restarted may be listed twice until the session of
- *     its predecessor ends
+ * @param instances the instances in the order in which they registered. One that has restarted may be listed twice
+ *     until the session of its predecessor ends
  * @param invalid how many entries are left out because they cannot be read; the log names them
  */
 public record ServiceSnapshot(long revision, Origin origin, List<Instance> instances, int invalid) {
@@ -23,7 +24,9 @@ public record ServiceSnapshot(long revision, Origin origin, List<Instance> insta
     public enum Origin {
         /** In the backend, be it reachable at the moment or not. */
         BACKEND,
-        /** In the {@linkplain BalancerOptions#lastGoodFile() last good file}, because the backend has not answered yet. */
+        /**
+         * In the {@linkplain BalancerOptions#lastGoodFile() last good file}, because the backend has not answered yet.
+         */
         LAST_GOOD_FILE
     }
 
@@ -34,7 +37,8 @@ public record ServiceSnapshot(long revision, Origin origin, List<Instance> insta
      * @param zone the zone that it runs in, if it has named one
      * @param weight how many calls it gets in proportion to others
      * @param draining whether it was closed and takes no new calls
-     * @param registered the revision at which it registered, which identifies it: one that registers again is another one
+     * @param registered the revision at which it registered, which identifies it: one that registers again is another
+     *     one
      */
     public record Instance(Endpoint endpoint, Optional<String> zone, int weight, boolean draining, long registered) {
 

@@ -32,7 +32,9 @@ public record GroupSnapshot(long revision, List<Member> members) {
         return without(members, earlier.members);
     }
 
-    /** Returns the members of an earlier snapshot that this one does not have, in the order in which they had joined. */
+    /**
+     * Returns the members of an earlier snapshot that this one does not have, in the order in which they had joined.
+     */
     public List<Member> leftSince(GroupSnapshot earlier) {
         return without(earlier.members, members);
     }
@@ -49,8 +51,8 @@ public record GroupSnapshot(long revision, List<Member> members) {
      * @param owner the owner name of its client
      * @param data what it says about itself, such as its address
      * @param session its session
-     * @param joined the revision at which it joined, which identifies it: a member that comes back after its session has expired
-     *     is another one
+     * @param joined the revision at which it joined, which identifies it: a member that comes back after its session
+     *     has expired is another one
      * @param since when it joined, by the backend's wall clock; for display
      */
     public record Member(String owner, Bytes data, SessionId session, long joined, Instant since) {

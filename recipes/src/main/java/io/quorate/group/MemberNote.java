@@ -6,7 +6,8 @@ import io.quorate.SessionId;
 import java.util.Arrays;
 
 /**
- * The content of a member's ticket: the owner name of its client, a line break, and its data. An owner name has no line break.
+ * The content of a member's ticket: the owner name of its client, a line break, and its data. An owner name has no line
+ * break.
  */
 final class MemberNote {
 

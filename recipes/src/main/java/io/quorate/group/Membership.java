@@ -9,9 +9,9 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The place of this instance in a group.
  *
- * <p>It begins to join when it is created, and joins again by itself whenever its session has expired or its entry was deleted. A
- * lost connection does not change the membership. An instance that restarts is a new member, beside the old one until that one's
- * session ends. Safe for use by many threads.
+ * <p>It begins to join when it is created, and joins again by itself whenever its session has expired or its entry was
+ * deleted. A lost connection does not change the membership. An instance that restarts is a new member, beside the old
+ * one until that one's session ends. Safe for use by many threads.
  */
 public interface Membership extends AutoCloseable {
 
@@ -25,8 +25,8 @@ public interface Membership extends AutoCloseable {
     State state();
 
     /**
-     * Replaces the data of this member, also if it is still about to join. Does not wait: watchers see the latest data soon, and
-     * may miss data that was replaced at once.
+     * Replaces the data of this member, also if it is still about to join. Does not wait: watchers see the latest data
+     * soon, and may miss data that was replaced at once.
      *
      * @throws TooLargeException if the data has more than {@value #MAX_DATA_BYTES} bytes
      * @throws IllegalStateException if the membership is closed
@@ -34,7 +34,8 @@ public interface Membership extends AutoCloseable {
     void update(Bytes data);
 
     /**
-     * Leaves the group. Idempotent. The future completes when watchers can see it, or when the session has ended; it never fails.
+     * Leaves the group. Idempotent. The future completes when watchers can see it, or when the session has ended; it
+     * never fails.
      */
     CompletableFuture<Void> closeAsync();
 

@@ -7,8 +7,8 @@ import io.quorate.Bytes;
 import io.quorate.Key;
 import io.quorate.Subscription;
 import io.quorate.TooLargeException;
-import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.PersistentTicket;
+import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.SerialExecutor;
 import io.quorate.spi.Ticket;
 import java.util.concurrent.CompletableFuture;
@@ -84,7 +84,9 @@ public final class QueueMembership implements Membership {
         serialExecutor.execute(() -> ticket.update(note));
     }
 
-    /** Completes when the backend has confirmed the latest data. It never does if the membership is closed before that. */
+    /**
+     * Completes when the backend has confirmed the latest data. It never does if the membership is closed before that.
+     */
     public CompletableFuture<Void> whenWritten() {
         CompletableFuture<Void> written = new CompletableFuture<>();
         serialExecutor.execute(() -> ticket.whenWritten().thenAccept(written::complete));

@@ -15,8 +15,8 @@ public interface KeySpelling {
     String canonical(String key);
 
     /**
-     * Returns the name that a key stands for: the same name, or else the only one that differs just in upper and lower case, {@code -} and
-     * {@code _}. If there is none or more than one, returns the key itself.
+     * Returns the name that a key stands for: the same name, or else the only one that differs just in upper and lower
+     * case, {@code -} and {@code _}. If there is none or more than one, returns the key itself.
      */
     static String nameOf(String key, Collection<String> names) {
         if (names.contains(key)) {

@@ -29,8 +29,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Keeps the last good state of one thing, such as a configuration, in a file: the name, the state, and a SHA-256 over both. Each write
- * replaces the file by a rename, so a crash leaves the old file or the new one. Only its owner can read it.
+ * Keeps the last good state of one thing, such as a configuration, in a file: the name, the state, and a SHA-256 over
+ * both. Each write replaces the file by a rename, so a crash leaves the old file or the new one. Only its owner can
+ * read it.
  *
  * <p>The checksum detects damage but no forgery. Therefore this class refuses a file that other users may write.
  */
@@ -61,7 +62,8 @@ public final class LastGoodFile {
      * Reads the state.
      *
      * @return empty if there is no file
-     * @throws IOException if the file cannot be read, is incomplete or altered, belongs to another thing, or other users may write it
+     * @throws IOException if the file cannot be read, is incomplete or altered, belongs to another thing, or other
+     *     users may write it
      */
     public Optional<byte[]> read() throws IOException {
         byte[] bytes;

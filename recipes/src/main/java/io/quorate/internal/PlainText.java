@@ -13,7 +13,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads text as editors save it: UTF-8, or UTF-16 if it begins with a byte order mark. The mark is not part of the text.
+ * Reads text as editors save it: UTF-8, or UTF-16 if it begins with a byte order mark. The mark is not part of the
+ * text.
  *
  * <p>The marks of UTF-16 are not valid UTF-8, so the encoding is never ambiguous.
  */
@@ -88,7 +89,9 @@ public final class PlainText {
         }
     }
 
-    /** Returns a document in UTF-8 without a mark. Returns other bytes unchanged, because they may be a binary format. */
+    /**
+     * Returns a document in UTF-8 without a mark. Returns other bytes unchanged, because they may be a binary format.
+     */
     public static byte[] document(byte[] bytes) {
         boolean isMarked = !charsetOf(bytes).equals(StandardCharsets.UTF_8)
                 || (bytes.length >= 3 && bytes[0] == (byte) 0xEF && bytes[1] == (byte) 0xBB && bytes[2] == (byte) 0xBF);
@@ -96,8 +99,9 @@ public final class PlainText {
     }
 
     /**
-     * Returns loaded properties without the byte order mark, which {@link java.util.Properties} takes for the beginning of the first key. If the
-     * file begins with a comment or an empty line, the mark makes a key of it, which is removed.
+     * Returns loaded properties without the byte order mark, which {@link java.util.Properties} takes for the beginning
+     * of the first key. If the file begins with a comment or an empty line, the mark makes a key of it, which is
+     * removed.
      */
     public static Map<String, String> properties(Map<String, String> loaded) {
         Map<String, String> all = new TreeMap<>();

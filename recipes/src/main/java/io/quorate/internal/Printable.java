@@ -6,13 +6,14 @@ import java.util.StringJoiner;
 /**
  * Makes foreign text safe for log lines, exception messages, status texts and alerts.
  *
- * <p>Names, values and reasons come from other applications and people. A line break in one of them could forge a log line, and terminals obey
- * control characters. {@link EscapingLogger} escapes every log event, and {@code QuorateException} its message. Only exceptions of the JDK and
- * records for display need a call to {@link #printable(String)}.
+ * <p>Names, values and reasons come from other applications and people. A line break in one of them could forge a log
+ * line, and terminals obey control characters. {@link EscapingLogger} escapes every log event, and
+ * {@code QuorateException} its message. Only exceptions of the JDK and records for display need a call to
+ * {@link #printable(String)}.
  *
- * <p>It escapes control and format characters, which include the bidirectional and zero-width ones, separators of lines and paragraphs, halves of
- * surrogate pairs, private and unassigned characters, and letters without a shape. It does not escape backslashes, so escaping a text twice
- * changes nothing.
+ * <p>It escapes control and format characters, which include the bidirectional and zero-width ones, separators of lines
+ * and paragraphs, halves of surrogate pairs, private and unassigned characters, and letters without a shape. It does
+ * not escape backslashes, so escaping a text twice changes nothing.
  */
 public final class Printable {
 
@@ -58,7 +59,10 @@ public final class Printable {
         return printable(text, MAX_LENGTH);
     }
 
-    /** Escapes a text as in a Java string literal, and replaces the rest after the given number of characters by an ellipsis. */
+    /**
+     * Escapes a text as in a Java string literal, and replaces the rest after the given number of characters by an
+     * ellipsis.
+     */
     public static String printable(String text, int maxLength) {
         if (text.length() <= maxLength && isPrintable(text)) {
             return text;

@@ -17,7 +17,9 @@ final class PrintableThrowable extends Throwable {
         setStackTrace(original.getStackTrace());
     }
 
-    /** Returns the exception itself if all its messages are printable, so that the log keeps its type, or else a copy. */
+    /**
+     * Returns the exception itself if all its messages are printable, so that the log keeps its type, or else a copy.
+     */
     static Throwable of(Throwable thrown) {
         Set<Throwable> chain = Collections.newSetFromMap(new IdentityHashMap<>());
         Throwable copy = copy(thrown, chain);
@@ -28,7 +30,10 @@ final class PrintableThrowable extends Throwable {
                 : copy;
     }
 
-    /** Copies an exception with its causes and suppressed exceptions. Each appears once, because causes can form a circle. */
+    /**
+     * Copies an exception with its causes and suppressed exceptions. Each appears once, because causes can form a
+     * circle.
+     */
     private static Throwable copy(Throwable original, Set<Throwable> copied) {
         copied.add(original);
         Throwable copy = new PrintableThrowable(original);

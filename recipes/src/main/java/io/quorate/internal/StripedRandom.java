@@ -3,8 +3,8 @@ package io.quorate.internal;
 /**
  * Pseudo-random numbers for choices on the path of each call.
  *
- * <p>Most threads have a sequence of their own, so that they do not slow each other down. If two share one, a lost update may give both the same
- * number. Safe for use by many threads.
+ * <p>Most threads have a sequence of their own, so that they do not slow each other down. If two share one, a lost
+ * update may give both the same number. Safe for use by many threads.
  */
 public final class StripedRandom {
 

@@ -1,4 +1,5 @@
 package io.quorate.internal;
+
 import java.util.function.BiFunction;
 
 /** The form of a ticket's name: a label, an id and a sequence number, separated by dashes. */

@@ -14,9 +14,9 @@ import java.util.Optional;
 /**
  * The instants that a cron expression means in a time zone.
  *
- * <p>Between two changes of the clocks, local times and instants differ by a fixed offset. After the clocks were put forward, the old
- * offset still counts for the local times that were skipped. After they were put back, local times that repeat are left out, unless the
- * expression leaves the hour open.
+ * <p>Between two changes of the clocks, local times and instants differ by a fixed offset. After the clocks were put
+ * forward, the old offset still counts for the local times that were skipped. After they were put back, local times
+ * that repeat are left out, unless the expression leaves the hour open.
  */
 public final class CronSchedule implements Schedule {
 

@@ -105,7 +105,9 @@ final class DeployedSchedule {
         return after(instant.minusNanos(1)).equals(Optional.of(instant));
     }
 
-    /** Returns the latest due times after one instant and up to another, oldest first; not many more than are asked for. */
+    /**
+     * Returns the latest due times after one instant and up to another, oldest first; not many more than are asked for.
+     */
     List<Instant> latest(Instant after, Instant until, int count) {
         Duration window = Duration.ofMinutes(1);
         while (true) {

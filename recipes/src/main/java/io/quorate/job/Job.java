@@ -1,8 +1,8 @@
 package io.quorate.job;
 
+import io.quorate.leader.BodyRun;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.SerialExecutor;
-import io.quorate.leader.BodyRun;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

@@ -1,20 +1,19 @@
 package io.quorate.job;
-import io.quorate.Watcher;
 
 import io.quorate.Commit;
 import io.quorate.Entry;
 import io.quorate.Guard;
 import io.quorate.Key;
 import io.quorate.QuorateListener;
-import io.quorate.recipe.RecipeContext;
-import io.quorate.recipe.Failures;
-import io.quorate.recipe.CachingWatcher;
+import io.quorate.Watcher;
+import io.quorate.internal.EscapingLogger;
 import io.quorate.job.DueTimes.Decision;
 import io.quorate.job.JobSnapshot.Outcome;
 import io.quorate.job.JobSnapshot.Run;
+import io.quorate.recipe.Failures;
+import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
-import io.quorate.internal.EscapingLogger;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -28,8 +27,8 @@ import org.slf4j.Logger;
 /**
  * The entry of a job, as this instance has seen it last, and the way to change it.
  *
- * <p>Every instance follows the entry. If an operator deletes it, the next leader creates it again and still knows which due times have
- * run.
+ * <p>Every instance follows the entry. If an operator deletes it, the next leader creates it again and still knows
+ * which due times have run.
  */
 final class JobEntry {
 
@@ -60,8 +59,7 @@ final class JobEntry {
     /** Begins to follow the entry. Called by the flow; further calls have no effect. */
     void follow(Runnable onChange) {
         if (watcher == null) {
-            Watcher<SeenEntry> started =
-                    context.watch("scheduled job", name, key, new SeenEntry.Follower());
+            Watcher<SeenEntry> started = context.watch("scheduled job", name, key, new SeenEntry.Follower());
             watcher = started;
             started.onChange(change -> {
                 known = true;
@@ -100,9 +98,9 @@ final class JobEntry {
     /** Reads what users see of the job. */
     CompletableFuture<JobSnapshot> view() {
         return context.call(session -> session.get(key, Read.SYNCED)
-                        .thenApply(found -> found.flatMap(entry ->
-                                        JobRecord.of(entry).map(record -> record.snapshot(entry.modRevision())))
-                                .orElse(JobProjection.NOTHING)));
+                .thenApply(found -> found.flatMap(
+                                entry -> JobRecord.of(entry).map(record -> record.snapshot(entry.modRevision())))
+                        .orElse(JobProjection.NOTHING)));
     }
 
     // ---- changing
@@ -115,22 +113,25 @@ final class JobEntry {
     CompletableFuture<Decision> change(Guard guard, Function<JobRecord, Decision> decide) {
         Optional<Entry> last = seen().entry();
         return context.call(session -> CompletableFuture.completedFuture(last)
-                        .thenComposeAsync(entry -> attempt(session, entry, Optional.of(guard), serialExecutor, decide), serialExecutor));
+                .thenComposeAsync(
+                        entry -> attempt(session, entry, Optional.of(guard), serialExecutor, decide), serialExecutor));
     }
 
     /** Changes a record that has begun, outside of a turn. The flow decides. */
     CompletableFuture<Decision> amend(UnaryOperator<JobRecord> change) {
         return context.call(session -> readAndAttempt(
-                        session,
-                        Optional.empty(),
-                        serialExecutor,
-                        record -> Decision.of(record.hasBegun() ? change.apply(record) : record)));
+                session,
+                Optional.empty(),
+                serialExecutor,
+                record -> Decision.of(record.hasBegun() ? change.apply(record) : record)));
     }
 
-    /** Changes the record on behalf of a user, whose thread may wait for that: nothing depends on the callback executor. */
+    /**
+     * Changes the record on behalf of a user, whose thread may wait for that: nothing depends on the callback executor.
+     */
     CompletableFuture<Decision> change(Function<JobRecord, JobRecord> change) {
-        return context.call(session -> readAndAttempt(
-                        session, Optional.empty(), Runnable::run, record -> Decision.of(change.apply(record))));
+        return context.call(session ->
+                readAndAttempt(session, Optional.empty(), Runnable::run, record -> Decision.of(change.apply(record))));
     }
 
     private CompletableFuture<Decision> readAndAttempt(
@@ -197,8 +198,8 @@ final class JobEntry {
     }
 
     /**
-     * Returns when a job begins that is new, or whose entry an operator deleted: now, but not before the due times that have run. If those lie
-     * too far ahead, a clock was wrong, and that is why the entry was deleted.
+     * Returns when a job begins that is new, or whose entry an operator deleted: now, but not before the due times that
+     * have run. If those lie too far ahead, a clock was wrong, and that is why the entry was deleted.
      */
     private Instant beginning() {
         Instant now = options.clock().instant();

@@ -1,8 +1,9 @@
 package io.quorate.job;
+
 import io.quorate.QuorateListener;
 import io.quorate.internal.Printable;
-import java.time.Instant;
 import java.time.Duration;
+import java.time.Instant;
 
 /** An event of a scheduled job. A {@link QuorateListener} receives it. Later releases may add events. */
 public sealed interface JobEvent extends QuorateListener.Event {
@@ -15,8 +16,8 @@ public sealed interface JobEvent extends QuorateListener.Event {
      *
      * @param dueAt the due time
      * @param token the fencing token of the run
-     * @param late the time since the due time, by the clock of this instance; negative if its clock is behind that of the instance that found
-     *     the job due
+     * @param late the time since the due time, by the clock of this instance; negative if its clock is behind that of
+     *     the instance that found the job due
      */
     record Started(String family, Instant dueAt, long token, Duration late) implements JobEvent {
         @Override
@@ -25,7 +26,10 @@ public sealed interface JobEvent extends QuorateListener.Event {
         }
     }
 
-    /** A run of a scheduled job is over, or due times were skipped. The instance that takes over reports the end of a lost run. */
+    /**
+     * A run of a scheduled job is over, or due times were skipped. The instance that takes over reports the end of a
+     * lost run.
+     */
     record Ended(String family, JobSnapshot.Run run) implements JobEvent {
         @Override
         public String toString() {

@@ -109,15 +109,18 @@ public final class JobOptions {
             this.clock = from.clock;
         }
 
-        /** Sets what happens to due times that passed while no instance could run the job. The default is to run the latest one. */
+        /**
+         * Sets what happens to due times that passed while no instance could run the job. The default is to run the
+         * latest one.
+         */
         public Builder missedRuns(MissedRuns value) {
             this.missedRuns = value;
             return this;
         }
 
         /**
-         * Sets how late a run may start with {@link MissedRuns#SKIP}, and by how much the clocks of the instances may differ without a
-         * skipped due time; 0 to 1,000 days, 5 minutes by default.
+         * Sets how late a run may start with {@link MissedRuns#SKIP}, and by how much the clocks of the instances may
+         * differ without a skipped due time; 0 to 1,000 days, 5 minutes by default.
          */
         public Builder tolerance(Duration value) {
             this.tolerance = value;
@@ -125,9 +128,9 @@ public final class JobOptions {
         }
 
         /**
-         * Sets whether a run that did not reach its end, because its instance crashed, was cut off or shut down, is repeated on another
-         * instance. The work is then done at least once, otherwise at most once, which is the default. A run whose instance crashed is
-         * repeated up to three times.
+         * Sets whether a run that did not reach its end, because its instance crashed, was cut off or shut down, is
+         * repeated on another instance. The work is then done at least once, otherwise at most once, which is the
+         * default. A run whose instance crashed is repeated up to three times.
          */
         public Builder repeatLostRuns(boolean value) {
             this.repeatLostRuns = value;
@@ -135,9 +138,9 @@ public final class JobOptions {
         }
 
         /**
-         * Sets how long a run in progress may continue after the job or its client is closed; not negative, 10 seconds by default. The
-         * body is then told to stop. It gets one more second, or the grace again if that is shorter, before another instance may run the
-         * job.
+         * Sets how long a run in progress may continue after the job or its client is closed; not negative, 10 seconds
+         * by default. The body is then told to stop. It gets one more second, or the grace again if that is shorter,
+         * before another instance may run the job.
          */
         public Builder closeGrace(Duration value) {
             this.closeGrace = value;

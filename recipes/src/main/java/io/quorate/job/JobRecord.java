@@ -4,10 +4,10 @@ import static io.quorate.internal.Printable.printable;
 
 import io.quorate.Bytes;
 import io.quorate.Entry;
-import io.quorate.recipe.Fields;
 import io.quorate.job.JobSnapshot.Outcome;
 import io.quorate.job.JobSnapshot.Pause;
 import io.quorate.job.JobSnapshot.Run;
+import io.quorate.recipe.Fields;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -57,8 +57,9 @@ record JobRecord(
     }
 
     /**
-     * Returns the record of a job that has no entry, for a change that a user asks for. The next leader decides when it begins: this change may
-     * arrive late, when an operator has deleted the entry of runs that the user's client has never seen.
+     * Returns the record of a job that has no entry, for a change that a user asks for. The next leader decides when it
+     * begins: this change may arrive late, when an operator has deleted the entry of runs that the user's client has
+     * never seen.
      */
     static JobRecord notBegun() {
         return beginningAt(Instant.MIN);
@@ -190,8 +191,8 @@ record JobRecord(
     /**
      * Reads the value of an entry; empty if it has none.
      *
-     * @throws IllegalStateException if another program or a newer release has written it, or if it is damaged. Past runs are
-     *     unknown then.
+     * @throws IllegalStateException if another program or a newer release has written it, or if it is damaged. Past
+     *     runs are unknown then.
      */
     static Optional<JobRecord> of(Entry entry) {
         Optional<Bytes> value = entry.optionalValue();

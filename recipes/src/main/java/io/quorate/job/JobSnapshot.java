@@ -38,7 +38,10 @@ public record JobSnapshot(long revision, Optional<Instant> nextDueAt, Optional<P
         FAILED,
         /** The body was told to stop, and gave up. */
         STOPPED,
-        /** The instance crashed, or was cut off from the backend. The body may have had all of its effects, or some, or none. */
+        /**
+         * The instance crashed, or was cut off from the backend. The body may have had all of its effects, or some, or
+         * none.
+         */
         LOST,
         /** There was no run for these due times. */
         SKIPPED

@@ -3,16 +3,16 @@ package io.quorate.job;
 import io.quorate.BackendUnavailableException;
 import io.quorate.QuorateException;
 import io.quorate.QuorateListener;
-import io.quorate.recipe.Failures;
-import io.quorate.recipe.Timer;
+import io.quorate.internal.EscapingLogger;
 import io.quorate.job.DueTimes.Decision;
 import io.quorate.job.DueTimes.Runner;
-import io.quorate.leader.BodyRun;
-import io.quorate.leader.Term;
 import io.quorate.job.JobSnapshot.Outcome;
 import io.quorate.job.JobSnapshot.Run;
+import io.quorate.leader.BodyRun;
+import io.quorate.leader.Term;
 import io.quorate.lease.Lease;
-import io.quorate.internal.EscapingLogger;
+import io.quorate.recipe.Failures;
+import io.quorate.recipe.Timer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * One turn of an instance: it waits for a due time, claims it, runs the body, and records how that ended. Then the next instance has its
- * turn.
+ * One turn of an instance: it waits for a due time, claims it, runs the body, and records how that ended. Then the next
+ * instance has its turn.
  *
  * <p>Confined to the flow of the job, except for the methods of {@link BodyRun}.
  */
@@ -37,12 +37,15 @@ final class JobTurn implements BodyRun {
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
     /**
-     * How long a turn that is to stop waits for the answer to a claim. It does not give up at once: a run that was claimed and not begun is
-     * recorded as lost, unless the claim is taken back.
+     * How long a turn that is to stop waits for the answer to a claim. It does not give up at once: a run that was
+     * claimed and not begun is recorded as lost, unless the claim is taken back.
      */
     private static final Duration CLAIM_GRACE = Duration.ofSeconds(2);
 
-    /** How long a turn waits for the entry of the job. An instance that cannot watch the entry must leave the runs to the others. */
+    /**
+     * How long a turn waits for the entry of the job. An instance that cannot watch the entry must leave the runs to
+     * the others.
+     */
     private static final Duration ENTRY_GRACE = Duration.ofSeconds(2);
 
     private final Job job;
@@ -118,7 +121,10 @@ final class JobTurn implements BodyRun {
         return running != null && running.isOnBody();
     }
 
-    /** Runs a step in the flow of the job. If it fails, perhaps because of the user's clock, this turn ends, and the next instance has its own. */
+    /**
+     * Runs a step in the flow of the job. If it fails, perhaps because of the user's clock, this turn ends, and the
+     * next instance has its own.
+     */
     private void step(Runnable step) {
         job.serialExecutor().execute(() -> {
             try {
@@ -232,7 +238,6 @@ final class JobTurn implements BodyRun {
         BodyRun created = job.bodies().create(new JobTerm(term, run.dueAt(), isRepeated), progress, callbacks);
         Duration late = Duration.between(run.dueAt(), run.startedAt());
         job.context()
-                
                 .emit(new JobEvent.Started(QuorateListener.Event.familyOf(job.name()), run.dueAt(), run.token(), late));
         long startedNanos = nanos();
         claim = null;
@@ -294,7 +299,10 @@ final class JobTurn implements BodyRun {
 
     // ---- the end
 
-    /** Repeats what the backend could not serve. Any other failure ends the turn; if that is not because it was lost, it is reported. */
+    /**
+     * Repeats what the backend could not serve. Any other failure ends the turn; if that is not because it was lost, it
+     * is reported.
+     */
     private void failed(@Nullable Throwable failure, Runnable again) {
         Throwable cause = failure == null ? null : Failures.cause(failure);
         if (!term.isHeld()) {

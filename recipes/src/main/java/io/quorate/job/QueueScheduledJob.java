@@ -5,18 +5,18 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.Key;
 import io.quorate.Subscription;
-import io.quorate.recipe.RecipeContext;
-import io.quorate.recipe.SerialExecutor;
+import io.quorate.internal.EscapingLogger;
+import io.quorate.job.JobSnapshot.Pause;
 import io.quorate.leader.AsyncRun;
 import io.quorate.leader.BlockingRun;
 import io.quorate.leader.BodyRun;
-import io.quorate.leader.QueueLeaderElection;
-import io.quorate.leader.Term;
-import io.quorate.job.JobSnapshot.Pause;
 import io.quorate.leader.Candidate;
 import io.quorate.leader.LeaderElectionOptions;
+import io.quorate.leader.QueueLeaderElection;
+import io.quorate.leader.Term;
 import io.quorate.lease.Lease.SuspensionPolicy;
-import io.quorate.internal.EscapingLogger;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.SerialExecutor;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -54,7 +54,8 @@ public final class QueueScheduledJob implements ScheduledJob {
         DueTimes dueTimes = new DueTimes(deployed, options);
         SerialExecutor serialExecutor = new SerialExecutor(what, context.callbackExecutor());
         JobEntry state = new JobEntry(name, entry, context, options, serialExecutor);
-        this.job = new Job(name, context, options, deployed, dueTimes, new Corrections(options), state, serialExecutor, bodies);
+        this.job = new Job(
+                name, context, options, deployed, dueTimes, new Corrections(options), state, serialExecutor, bodies);
         this.standby = new Standby(job, () -> turn != null && turn.isActive());
         this.election = new QueueLeaderElection(
                 context.forParts(),
@@ -73,7 +74,13 @@ public final class QueueScheduledJob implements ScheduledJob {
 
     /** Returns the job of the given name with a body that blocks. */
     public static QueueScheduledJob blocking(
-            RecipeContext context, String name, Key queue, Key entry, Schedule schedule, Body body, JobOptions options) {
+            RecipeContext context,
+            String name,
+            Key queue,
+            Key entry,
+            Schedule schedule,
+            Body body,
+            JobOptions options) {
         requireNonNull(body, "body");
         Job.Bodies bodies = (run, progress, callbacks) -> new BlockingRun(
                 leadership -> {
@@ -88,7 +95,13 @@ public final class QueueScheduledJob implements ScheduledJob {
 
     /** Returns the job of the given name with a body that does not block. */
     public static QueueScheduledJob async(
-            RecipeContext context, String name, Key queue, Key entry, Schedule schedule, AsyncBody body, JobOptions options) {
+            RecipeContext context,
+            String name,
+            Key queue,
+            Key entry,
+            Schedule schedule,
+            AsyncBody body,
+            JobOptions options) {
         requireNonNull(body, "body");
         Job.Bodies bodies = (run, progress, callbacks) -> new AsyncRun(
                 leadership -> {
@@ -214,7 +227,11 @@ public final class QueueScheduledJob implements ScheduledJob {
     }
 
     private void change(Function<JobRecord, JobRecord> change, String subject) throws InterruptedException {
-        job.context().awaitChange(subject, "look at the job before you repeat it", () -> job.entry().change(change));
+        job.context()
+                .awaitChange(
+                        subject,
+                        "look at the job before you repeat it",
+                        () -> job.entry().change(change));
     }
 
     private CompletableFuture<Void> changeAsync(Function<JobRecord, JobRecord> change) {

@@ -1,8 +1,8 @@
 package io.quorate.job;
 
 import io.quorate.Entry;
-import io.quorate.recipe.Projection;
 import io.quorate.job.JobSnapshot.Run;
+import io.quorate.recipe.Projection;
 import io.quorate.spi.WatchBatch;
 import java.time.Instant;
 import java.util.Optional;
@@ -11,7 +11,8 @@ import java.util.Optional;
  * The entry of a job as an instance has seen it last.
  *
  * @param entry the entry; empty if there is none
- * @param decidedUntil until when due times were decided, by the last record that this instance has seen; it outlives the entry
+ * @param decidedUntil until when due times were decided, by the last record that this instance has seen; it outlives
+ *     the entry
  * @param advances how often the watch has reported without delay that a turn claimed a run or moved its cursor
  */
 record SeenEntry(Optional<Entry> entry, Optional<Instant> decidedUntil, long advances) {

@@ -1,8 +1,8 @@
 package io.quorate.job;
 
-import io.quorate.recipe.Timer;
-import io.quorate.job.DueTimes.Runner;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.job.DueTimes.Runner;
+import io.quorate.recipe.Timer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

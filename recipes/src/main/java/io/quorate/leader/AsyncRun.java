@@ -6,7 +6,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a body without a thread of its own. The callbacks of its term tell it to stop, and the stage that it has returned completes when it ends. */
+/**
+ * Runs a body without a thread of its own. The callbacks of its term tell it to stop, and the stage that it has
+ * returned completes when it ends.
+ */
 public final class AsyncRun implements BodyRun {
 
     private final LeaderElection.AsyncBody body;

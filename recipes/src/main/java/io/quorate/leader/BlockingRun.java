@@ -4,7 +4,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a body on a thread of its own. The order to stop interrupts exactly this run, and nothing that the thread does later. */
+/**
+ * Runs a body on a thread of its own. The order to stop interrupts exactly this run, and nothing that the thread does
+ * later.
+ */
 public final class BlockingRun implements BodyRun {
 
     private final LeaderElection.Body body;

@@ -9,24 +9,24 @@ import io.quorate.QuorateException;
 import io.quorate.SessionClosedException;
 import io.quorate.Subscription;
 import io.quorate.TooLargeException;
+import io.quorate.internal.EscapingLogger;
 import io.quorate.lease.Acquisition;
-import io.quorate.recipe.Backoff;
 import io.quorate.lease.Claim;
-import io.quorate.recipe.RecipeContext;
-import io.quorate.recipe.Failures;
-import io.quorate.lease.GrantRule;
-import io.quorate.lease.Ownership;
-import io.quorate.lease.TicketNote;
 import io.quorate.lease.Contender;
+import io.quorate.lease.GrantRule;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.Lease.SuspensionPolicy;
+import io.quorate.lease.Ownership;
 import io.quorate.lease.QueueView;
+import io.quorate.lease.TicketNote;
+import io.quorate.recipe.Backoff;
+import io.quorate.recipe.Failures;
+import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.Ticker;
 import io.quorate.spi.TicketName;
-import io.quorate.internal.EscapingLogger;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -36,8 +36,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Brings one candidate into the queue, again after each term. It takes a ticket and waits for the turn. Attempts that fail are repeated after
- * growing pauses. The {@link Listener} decides how long the candidate leads, and whether it joins the queue again.
+ * Brings one candidate into the queue, again after each term. It takes a ticket and waits for the turn. Attempts that
+ * fail are repeated after growing pauses. The {@link Listener} decides how long the candidate leads, and whether it
+ * joins the queue again.
  *
  * <p>Confined to the candidate's serial flow of events, to which it forwards everything that happens on other threads.
  */
@@ -150,7 +151,7 @@ public final class Candidacy {
     /** Reads the queue. Callable by any thread; the future completes on the event loop. */
     CompletableFuture<QueueView> view() {
         return context.call(session -> session.list(claim.queues().get(0), Listing.Content.ENTRIES, Read.SYNCED)
-                        .thenApply(listing -> view(listing.entries())));
+                .thenApply(listing -> view(listing.entries())));
     }
 
     private static QueueView view(List<Entry> entries) {
@@ -168,7 +169,9 @@ public final class Candidacy {
     }
 
     private void repeatAfter(Duration delay, Attempt attempt) {
-        pause = context.schedule(delay, () -> serialExecutor.execute(() -> {
+        pause = context.schedule(
+                delay,
+                () -> serialExecutor.execute(() -> {
                     if (current == attempt) {
                         enter();
                     }

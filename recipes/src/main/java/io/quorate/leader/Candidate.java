@@ -3,8 +3,8 @@ package io.quorate.leader;
 import io.quorate.QuorateException;
 import io.quorate.Subscription;
 import io.quorate.TimeoutExceededException;
-import io.quorate.lease.QueueView;
 import io.quorate.internal.Printable;
+import io.quorate.lease.QueueView;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -12,12 +12,12 @@ import java.util.function.Consumer;
 /**
  * Competes for the leadership of one name: what a {@link LeaderLatch} and a {@link LeaderElection} have in common.
  *
- * <p>Candidates of one name lead in the order in which they joined the queue. After a term, a candidate joins the queue again at
- * the end, under the next session if necessary.
+ * <p>Candidates of one name lead in the order in which they joined the queue. After a term, a candidate joins the queue
+ * again at the end, under the next session if necessary.
  *
- * <p><b>A candidate never stops silently.</b> It repeats an attempt that failed after growing delays, and {@link #state()} shows
- * the failure. If no repetition can help, for example because the credentials were refused, it ends in the state
- * {@link State.Failed} with the cause.
+ * <p><b>A candidate never stops silently.</b> It repeats an attempt that failed after growing delays, and
+ * {@link #state()} shows the failure. If no repetition can help, for example because the credentials were refused, it
+ * ends in the state {@link State.Failed} with the cause.
  *
  * <p>Safe for use by many threads.
  */
@@ -45,11 +45,13 @@ public interface Candidate extends AutoCloseable {
     State state();
 
     /**
-     * Registers a callback for each term of this candidate: for the present one, if there is one, and for each later one. To learn of
-     * the end of a term, register on the {@link Leadership}: {@link Leadership#onStop} or {@link Leadership#onLost}.
+     * Registers a callback for each term of this candidate: for the present one, if there is one, and for each later
+     * one. To learn of the end of a term, register on the {@link Leadership}: {@link Leadership#onStop} or
+     * {@link Leadership#onLost}.
      *
-     * <p>The callback executor of the client runs the callbacks of a candidate and of its terms, one call at a time. The state has
-     * changed before each call, and may have changed again since. The callbacks of a term come before those of the next one.
+     * <p>The callback executor of the client runs the callbacks of a candidate and of its terms, one call at a time.
+     * The state has changed before each call, and may have changed again since. The callbacks of a term come before
+     * those of the next one.
      *
      * @return closes to forget the callback
      */
@@ -66,12 +68,15 @@ public interface Candidate extends AutoCloseable {
      */
     QueueView view() throws InterruptedException;
 
-    /** Reads the queue as {@link #view()} does, without blocking. The future completes on the callback executor of the client. */
+    /**
+     * Reads the queue as {@link #view()} does, without blocking. The future completes on the callback executor of the
+     * client.
+     */
     CompletableFuture<QueueView> viewAsync();
 
     /**
-     * Leaves the queue and hands over a leadership. Idempotent. The future completes once the next candidate can lead; it never
-     * fails.
+     * Leaves the queue and hands over a leadership. Idempotent. The future completes once the next candidate can lead;
+     * it never fails.
      */
     CompletableFuture<Void> closeAsync();
 
@@ -115,7 +120,8 @@ public interface Candidate extends AutoCloseable {
         record Stopping(Leadership leadership) implements State {}
 
         /**
-         * The election is over, as its {@link LeaderElectionOptions.Requeue} policy says. Only {@link Candidate#close()} follows.
+         * The election is over, as its {@link LeaderElectionOptions.Requeue} policy says. Only
+         * {@link Candidate#close()} follows.
          *
          * @param failure the failure of the last body, if there was one
          */

@@ -131,8 +131,8 @@ public final class LeaderElectionOptions {
         }
 
         /**
-         * Sets how long before the end of its proof a body is asked to stop; not negative, and less than a quarter of the session
-         * timeout. The default is a tenth of the session timeout.
+         * Sets how long before the end of its proof a body is asked to stop; not negative, and less than a quarter of
+         * the session timeout. The default is a tenth of the session timeout.
          */
         public Builder stopGrace(Duration value) {
             this.stopGrace = Optional.of(value);
@@ -140,9 +140,9 @@ public final class LeaderElectionOptions {
         }
 
         /**
-         * Sets how long the election waits for a body that has to stop before it hands over all the same; not negative, 10
-         * seconds by default. It applies to {@link LeaderElection#close()}, to {@link Leadership#stepDown()}, and to a term
-         * that survives the outage for which its body was stopped.
+         * Sets how long the election waits for a body that has to stop before it hands over all the same; not negative,
+         * 10 seconds by default. It applies to {@link LeaderElection#close()}, to {@link Leadership#stepDown()}, and to
+         * a term that survives the outage for which its body was stopped.
          */
         public Builder closeGrace(Duration value) {
             this.closeGrace = value;
@@ -150,23 +150,27 @@ public final class LeaderElectionOptions {
         }
 
         /**
-         * Sets the address at which others can reach this candidate once it leads, such as {@code 10.0.0.7:8080}; at most
-         * 255 printable characters. {@link io.quorate.lease.Contender#address()} shows it. By default there is none.
+         * Sets the address at which others can reach this candidate once it leads, such as {@code 10.0.0.7:8080}; at
+         * most 255 printable characters. {@link io.quorate.lease.Contender#address()} shows it. By default there is
+         * none.
          */
         public Builder address(String value) {
             this.address = Optional.of(value);
             return this;
         }
 
-        /** Sets what a leadership does while its session has no connection. By default it is held until its proven deadline. */
+        /**
+         * Sets what a leadership does while its session has no connection. By default it is held until its proven
+         * deadline.
+         */
         public Builder suspensionPolicy(SuspensionPolicy value) {
             this.suspensionPolicy = value;
             return this;
         }
 
         /**
-         * Sets the pause after a body has returned, has failed, or could not queue up; positive, 100 ms by default. Each further
-         * failure doubles it.
+         * Sets the pause after a body has returned, has failed, or could not queue up; positive, 100 ms by default.
+         * Each further failure doubles it.
          */
         public Builder retryDelay(Duration value) {
             this.retryDelay = value;

@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A candidate that reports whether it leads.
  *
- * <p>Starting is one round trip, a hand-over one notification. Blocking methods must not be called on an event loop and throw
- * {@link IllegalStateException} there.
+ * <p>Starting is one round trip, a hand-over one notification. Blocking methods must not be called on an event loop and
+ * throw {@link IllegalStateException} there.
  */
 public interface LeaderLatch extends Candidate {
 
@@ -30,15 +30,16 @@ public interface LeaderLatch extends Candidate {
     Leadership await(Duration atMost) throws InterruptedException;
 
     /**
-     * Returns a future of the present term, or of the next. It completes on the callback executor of the client. Completing it by
-     * other means stops the waiting; the latch stays in the queue.
+     * Returns a future of the present term, or of the next. It completes on the callback executor of the client.
+     * Completing it by other means stops the waiting; the latch stays in the queue.
      */
     CompletableFuture<Leadership> awaitAsync();
 
     /**
      * Leaves the queue, and hands a leadership over at once. Idempotent.
      *
-     * <p>The leadership is lost when this returns. The future completes once the next candidate can lead; it never fails.
+     * <p>The leadership is lost when this returns. The future completes once the next candidate can lead; it never
+     * fails.
      */
     @Override
     CompletableFuture<Void> closeAsync();

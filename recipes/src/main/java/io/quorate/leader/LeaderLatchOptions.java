@@ -1,7 +1,7 @@
 package io.quorate.leader;
 
-import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.internal.Printable;
+import io.quorate.lease.Lease.SuspensionPolicy;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -102,21 +102,28 @@ public final class LeaderLatchOptions {
         }
 
         /**
-         * Sets the address at which others can reach this candidate once it leads, such as {@code 10.0.0.7:8080}; at most
-         * 255 printable characters. {@link io.quorate.lease.Contender#address()} shows it. By default there is none.
+         * Sets the address at which others can reach this candidate once it leads, such as {@code 10.0.0.7:8080}; at
+         * most 255 printable characters. {@link io.quorate.lease.Contender#address()} shows it. By default there is
+         * none.
          */
         public Builder address(String value) {
             this.address = Optional.of(value);
             return this;
         }
 
-        /** Sets what a leadership does while its session has no connection. By default it is held until its proven deadline. */
+        /**
+         * Sets what a leadership does while its session has no connection. By default it is held until its proven
+         * deadline.
+         */
         public Builder suspensionPolicy(SuspensionPolicy value) {
             this.suspensionPolicy = value;
             return this;
         }
 
-        /** Sets the pause after a failed attempt to queue up; positive, 100 ms by default. Each further failure doubles it. */
+        /**
+         * Sets the pause after a failed attempt to queue up; positive, 100 ms by default. Each further failure doubles
+         * it.
+         */
         public Builder retryDelay(Duration value) {
             this.retryDelay = value;
             return this;

@@ -1,9 +1,9 @@
 package io.quorate.leader;
 
 import io.quorate.Key;
+import io.quorate.lease.Contender;
 import io.quorate.recipe.OrderedTickets;
 import io.quorate.recipe.Projection;
-import io.quorate.lease.Contender;
 import io.quorate.spi.WatchBatch;
 import java.util.Optional;
 

@@ -6,8 +6,8 @@ import io.quorate.lease.Lease;
 /**
  * One term of a leader.
  *
- * <p>The promises of {@link Lease} hold here as well: while {@link #isHeld()} is true, no other candidate leads, the deadline is
- * proven, and a term that is lost never comes back.
+ * <p>The promises of {@link Lease} hold here as well: while {@link #isHeld()} is true, no other candidate leads, the
+ * deadline is proven, and a term that is lost never comes back.
  */
 public interface Leadership extends Lease {
 
@@ -20,19 +20,19 @@ public interface Leadership extends Lease {
     boolean shouldStop();
 
     /**
-     * Registers a callback for the moment from which {@link #shouldStop()} is true. The callback executor of the client runs it once,
-     * before the callbacks of {@link #onLost}; at once if that moment has passed.
+     * Registers a callback for the moment from which {@link #shouldStop()} is true. The callback executor of the client
+     * runs it once, before the callbacks of {@link #onLost}; at once if that moment has passed.
      *
      * @return closes to forget the callback
      */
     Subscription onStop(Runnable callback);
 
     /**
-     * Gives up this term without closing the candidate, which joins the queue again at the end. It leads again at once if no other
-     * candidate waits. Does nothing if the term is over.
+     * Gives up this term without closing the candidate, which joins the queue again at the end. It leads again at once
+     * if no other candidate waits. Does nothing if the term is over.
      *
-     * <p>A latch hands over in the call. An election tells its body to stop, and hands over when the body has ended,
-     * at the latest after {@link LeaderElectionOptions#closeGrace()}.
+     * <p>A latch hands over in the call. An election tells its body to stop, and hands over when the body has ended, at
+     * the latest after {@link LeaderElectionOptions#closeGrace()}.
      */
     void stepDown();
 }

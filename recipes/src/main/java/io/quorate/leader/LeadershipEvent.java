@@ -1,10 +1,10 @@
 package io.quorate.leader;
-import io.quorate.QuorateListener;
-import io.quorate.QuorateException;
-import io.quorate.internal.Printable;
-import java.time.Duration;
 
+import io.quorate.QuorateException;
+import io.quorate.QuorateListener;
+import io.quorate.internal.Printable;
 import io.quorate.lease.Lease.LossCause;
+import java.time.Duration;
 
 /** An event of a candidate for a leadership. A {@link QuorateListener} receives it. Later releases may add events. */
 public sealed interface LeadershipEvent extends QuorateListener.Event {

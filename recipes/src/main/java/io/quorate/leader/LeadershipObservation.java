@@ -1,9 +1,9 @@
 package io.quorate.leader;
-import io.quorate.recipe.RecipeContext;
 
 import io.quorate.QuorateException;
 import io.quorate.QuorateListener;
 import io.quorate.lease.Lease.LossCause;
+import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.Ticker;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

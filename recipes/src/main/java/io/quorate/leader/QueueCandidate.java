@@ -1,20 +1,20 @@
 package io.quorate.leader;
-import io.quorate.SessionClosedException;
-import io.quorate.recipe.Listeners;
 
 import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.Key;
 import io.quorate.QuorateException;
+import io.quorate.SessionClosedException;
 import io.quorate.Subscription;
-import io.quorate.recipe.Backoff;
-import io.quorate.recipe.RecipeContext;
-import io.quorate.lease.Ownership;
-import io.quorate.recipe.SerialExecutor;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.Lease.SuspensionPolicy;
+import io.quorate.lease.Ownership;
 import io.quorate.lease.QueueView;
+import io.quorate.recipe.Backoff;
+import io.quorate.recipe.Listeners;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.SerialExecutor;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -44,7 +44,9 @@ abstract class QueueCandidate implements Candidate, Candidacy.Listener {
     /** The state, which never is {@link State.Waiting}: the candidacy knows whether it has its place. */
     volatile State state = new State.Idle();
 
-    /** Whether {@link #closeAsync} was called, which counts from that moment on, whatever the flow of events is doing. */
+    /**
+     * Whether {@link #closeAsync} was called, which counts from that moment on, whatever the flow of events is doing.
+     */
     volatile boolean closing;
 
     private final String name;

@@ -4,11 +4,11 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.Key;
 import io.quorate.Subscription;
+import io.quorate.internal.EscapingLogger;
+import io.quorate.lease.Lease.LossCause;
+import io.quorate.lease.Ownership;
 import io.quorate.recipe.Backoff;
 import io.quorate.recipe.RecipeContext;
-import io.quorate.lease.Ownership;
-import io.quorate.lease.Lease.LossCause;
-import io.quorate.internal.EscapingLogger;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 /**
  * An election whose leader is the first ticket of a queue.
  *
- * <p>A term has two ends, that of the ownership and that of the body, in either order. The first one brings about the second one, and
- * after that the next term can follow.
+ * <p>A term has two ends, that of the ownership and that of the body, in either order. The first one brings about the
+ * second one, and after that the next term can follow.
  */
 public final class QueueLeaderElection extends QueueCandidate implements LeaderElection {
 
@@ -123,7 +123,9 @@ public final class QueueLeaderElection extends QueueCandidate implements LeaderE
                 options);
     }
 
-    /** Returns the election of the given name, whose candidates are in the given queue, with a body that does not block. */
+    /**
+     * Returns the election of the given name, whose candidates are in the given queue, with a body that does not block.
+     */
     public static QueueLeaderElection async(
             RecipeContext context, String name, Key queue, AsyncBody body, LeaderElectionOptions options) {
         requireNonNull(body, "body");
@@ -207,7 +209,10 @@ public final class QueueLeaderElection extends QueueCandidate implements LeaderE
         });
     }
 
-    /** Tells the body to stop before its proof ends. Renewals move that moment, so the flow of events checks it again each time. */
+    /**
+     * Tells the body to stop before its proof ends. Renewals move that moment, so the flow of events checks it again
+     * each time.
+     */
     private void stopInTime(Run run) {
         if (run.lost || run.ended) {
             return;
@@ -230,7 +235,9 @@ public final class QueueLeaderElection extends QueueCandidate implements LeaderE
         }
     }
 
-    /** Ends the term of a body that ignores its stop signal. The candidate joins again only after that body has ended. */
+    /**
+     * Ends the term of a body that ignores its stop signal. The candidate joins again only after that body has ended.
+     */
     private void handOver(Run run) {
         if (!run.ended && run.term.isHeld()) {
             warnOfLateBody(run);
@@ -290,7 +297,9 @@ public final class QueueLeaderElection extends QueueCandidate implements LeaderE
         };
     }
 
-    /** Returns how long to pause. There is a pause after a success as well: a body may return at once, again and again. */
+    /**
+     * Returns how long to pause. There is a pause after a success as well: a body may return at once, again and again.
+     */
     private Duration pauseAfter(Optional<Throwable> failure) {
         if (failure.isEmpty()) {
             pauses.reset();

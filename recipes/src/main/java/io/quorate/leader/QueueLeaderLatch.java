@@ -1,14 +1,14 @@
 package io.quorate.leader;
-import io.quorate.TimeoutExceededException;
 
 import static io.quorate.internal.Printable.printable;
 
 import io.quorate.Key;
 import io.quorate.QuorateException;
+import io.quorate.TimeoutExceededException;
+import io.quorate.lease.Lease.LossCause;
+import io.quorate.lease.Ownership;
 import io.quorate.recipe.Backoff;
 import io.quorate.recipe.RecipeContext;
-import io.quorate.lease.Ownership;
-import io.quorate.lease.Lease.LossCause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +49,10 @@ public final class QueueLeaderLatch extends QueueCandidate implements LeaderLatc
         context.ensureNotInEventLoop();
         CompletableFuture<Leadership> waiter = newWaiter();
         try {
-            return context.await(atMost, () -> waiter, () -> new TimeoutExceededException("waiting for " + lead, atMost, candidacy.whyNotYet()));
+            return context.await(
+                    atMost,
+                    () -> waiter,
+                    () -> new TimeoutExceededException("waiting for " + lead, atMost, candidacy.whyNotYet()));
         } finally {
             forget(waiter);
         }
@@ -131,7 +134,10 @@ public final class QueueLeaderLatch extends QueueCandidate implements LeaderLatc
         leave();
     }
 
-    /** A candidate that pauses, or waits for a session, would not learn of the end. A leader learns of it as of any loss. */
+    /**
+     * A candidate that pauses, or waits for a session, would not learn of the end. A leader learns of it as of any
+     * loss.
+     */
     @Override
     CompletableFuture<Void> endWithClient() {
         serialExecutor.execute(() -> {

@@ -1,12 +1,12 @@
 package io.quorate.leader;
-import io.quorate.recipe.Listeners;
 
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.Guard;
 import io.quorate.Subscription;
-import io.quorate.lease.Ownership;
 import io.quorate.lease.Lease;
+import io.quorate.lease.Ownership;
+import io.quorate.recipe.Listeners;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

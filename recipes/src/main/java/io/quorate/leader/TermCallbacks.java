@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The callbacks for the terms of one candidate. Its flow of events alone touches the registrations. Each call is a task of its own on the
- * executor of the callbacks, so that one that throws does not keep the others from running.
+ * The callbacks for the terms of one candidate. Its flow of events alone touches the registrations. Each call is a task
+ * of its own on the executor of the callbacks, so that one that throws does not keep the others from running.
  */
 final class TermCallbacks {
 

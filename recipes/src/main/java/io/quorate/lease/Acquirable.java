@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Something that can be acquired, by waiting in a fair queue or by trying once.
  *
- * <p>Each acquisition returns its own lease; this object holds nothing. After a timeout, an interrupt or a cancellation, the client removes its
- * ticket from the queue and repeats that until it succeeds or the session ends. Waiters survive a lost connection. If their session ends, they
- * join the queue again with the next one.
+ * <p>Each acquisition returns its own lease; this object holds nothing. After a timeout, an interrupt or a
+ * cancellation, the client removes its ticket from the queue and repeats that until it succeeds or the session ends.
+ * Waiters survive a lost connection. If their session ends, they join the queue again with the next one.
  *
- * <p>Safe for use by many threads. Blocking methods must not be called on an event loop and throw {@link IllegalStateException} there. The
- * callbacks of leases do not run on one.
+ * <p>Safe for use by many threads. Blocking methods must not be called on an event loop and throw
+ * {@link IllegalStateException} there. The callbacks of leases do not run on one.
  *
  * @param <L> the lease
  */
@@ -34,10 +34,11 @@ public interface Acquirable<L extends LockLease> {
     /**
      * Acquires it, waiting at most for the given time. It returns within that time, even if the backend is down.
      *
-     * @param atMost how long to wait, the round trip to the backend included; zero or less times out even if it is free, see
-     *     {@link #tryAcquire()} for an attempt that does not queue up
+     * @param atMost how long to wait, the round trip to the backend included; zero or less times out even if it is
+     *     free, see {@link #tryAcquire()} for an attempt that does not queue up
      * @throws InterruptedException if the thread is interrupted while it waits
-     * @throws TimeoutExceededException if the time is over; the message says whether others held it or the backend was away
+     * @throws TimeoutExceededException if the time is over; the message says whether others held it or the backend was
+     *     away
      * @throws BackendUnavailableException if no session could be opened
      */
     L acquire(Duration atMost) throws InterruptedException;
@@ -53,8 +54,8 @@ public interface Acquirable<L extends LockLease> {
     Optional<L> tryAcquire() throws InterruptedException;
 
     /**
-     * Acquires it, waiting at most for the given time, and returns empty if that was not enough. Use {@link #acquire(Duration)} to
-     * learn whether others held it or the backend did not answer.
+     * Acquires it, waiting at most for the given time, and returns empty if that was not enough. Use
+     * {@link #acquire(Duration)} to learn whether others held it or the backend did not answer.
      *
      * @throws InterruptedException if the thread is interrupted while it waits
      * @throws BackendUnavailableException if no session could be opened
@@ -93,11 +94,14 @@ public interface Acquirable<L extends LockLease> {
     /**
      * Acquires it without blocking. The future completes on the callback executor of the client.
      *
-     * <p>To give up, complete this very future by other means, such as {@code cancel} or {@code orTimeout}. Nothing of the attempt remains then. A future
-     * that is derived from it does not have this effect.
+     * <p>To give up, complete this very future by other means, such as {@code cancel} or {@code orTimeout}. Nothing of
+     * the attempt remains then. A future that is derived from it does not have this effect.
      */
     CompletableFuture<L> acquireAsync();
 
-    /** Acquires it without blocking if it is free, as {@link #tryAcquire()} does. The future behaves like that of {@link #acquireAsync()}. */
+    /**
+     * Acquires it without blocking if it is free, as {@link #tryAcquire()} does. The future behaves like that of
+     * {@link #acquireAsync()}.
+     */
     CompletableFuture<Optional<L>> tryAcquireAsync();
 }

@@ -1,16 +1,16 @@
 package io.quorate.lease;
-import io.quorate.recipe.RecipeContext;
-import io.quorate.recipe.CallbackExecutor;
-import io.quorate.recipe.Failures;
 
 import io.quorate.Key;
 import io.quorate.QuorateException;
 import io.quorate.SessionExpiredException;
+import io.quorate.internal.EscapingLogger;
 import io.quorate.lease.Lease.LossCause;
+import io.quorate.recipe.CallbackExecutor;
+import io.quorate.recipe.Failures;
+import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.Ticket;
-import io.quorate.internal.EscapingLogger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,10 +25,11 @@ import org.slf4j.Logger;
 /**
  * One attempt to own something, from the request to the grant.
  *
- * <p>The user may complete the future of {@link #begin()} at any time, for example by cancelling it or with a timeout. The attempt then removes its
- * tickets from the backend, and gives back a grant that comes too late.
+ * <p>The user may complete the future of {@link #begin()} at any time, for example by cancelling it or with a timeout.
+ * The attempt then removes its tickets from the backend, and gives back a grant that comes too late.
  *
- * <p>An attempt outlives the session on which it began. Nothing was granted yet, so nothing is lost if it joins the queues again on the next session.
+ * <p>An attempt outlives the session on which it began. Nothing was granted yet, so nothing is lost if it joins the
+ * queues again on the next session.
  *
  * @param <T> what the user gets
  */
@@ -36,7 +37,10 @@ public final class Acquisition<T> {
 
     private static final Logger log = EscapingLogger.of(Acquisition.class);
 
-    /** Observes one acquisition attempt. Methods run on the event loop, except for the last call, which may come from any thread. */
+    /**
+     * Observes one acquisition attempt. Methods run on the event loop, except for the last call, which may come from
+     * any thread.
+     */
     public interface Observer {
 
         /** Ignores everything. */
@@ -82,7 +86,8 @@ public final class Acquisition<T> {
      * @param onlyAtOnce whether to give up instead of waiting
      * @param callbacks runs the callbacks of the lease
      * @param completion completes the result, and with it everything that the user made dependent on it
-     * @param toResult makes the result of the ownerships, one for each queue; of nothing if the attempt has given up instead of waiting
+     * @param toResult makes the result of the ownerships, one for each queue; of nothing if the attempt has given up
+     *     instead of waiting
      */
     public Acquisition(
             RecipeContext context,
@@ -280,7 +285,10 @@ public final class Acquisition<T> {
         }
     }
 
-    /** Completes the result with a grant, or gives the grant back: one that cannot be delivered would keep all others waiting. */
+    /**
+     * Completes the result with a grant, or gives the grant back: one that cannot be delivered would keep all others
+     * waiting.
+     */
     private void complete(List<Ownership> all) {
         CallbackExecutor.deliver(completion, claim.what(), () -> deliver(all), refusal -> giveBack(all, refusal));
     }
@@ -313,7 +321,9 @@ public final class Acquisition<T> {
         return true;
     }
 
-    /** Gives a grant back, and fails after that: a caller that tries again at once must not find its own ticket ahead. */
+    /**
+     * Gives a grant back, and fails after that: a caller that tries again at once must not find its own ticket ahead.
+     */
     private void giveBack(List<Ownership> all, QuorateException cause) {
         all.forEach(Ownership::closeAsync);
         result.completeExceptionally(cause);

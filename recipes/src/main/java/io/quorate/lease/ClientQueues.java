@@ -1,6 +1,7 @@
 package io.quorate.lease;
-import io.quorate.spi.Session;
+
 import io.quorate.recipe.RecipeContext;
+import io.quorate.spi.Session;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 

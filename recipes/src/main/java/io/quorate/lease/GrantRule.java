@@ -10,9 +10,10 @@ import java.util.Set;
 /**
  * Decides whether it is the turn of a place in a queue, and if not, for which tickets it waits.
  *
- * <p>A rule must be monotone in two ways. First, if a place has to wait, the session's places behind it have to wait as well. So the session judges
- * its places from the front, and stops at the first one that has to wait. Second, a place keeps its turn when others leave. The list of the tickets
- * ahead may contain some that have left, and the rule is then only too careful.
+ * <p>A rule must be monotone in two ways. First, if a place has to wait, the session's places behind it have to wait as
+ * well. So the session judges its places from the front, and stops at the first one that has to wait. Second, a place
+ * keeps its turn when others leave. The list of the tickets ahead may contain some that have left, and the rule is then
+ * only too careful.
  */
 @FunctionalInterface
 public interface GrantRule {
@@ -43,7 +44,8 @@ public interface GrantRule {
         /**
          * It waits.
          *
-         * @param blockers some of the tickets ahead: as long as all of them exist, the place has to wait. Empty if it waits for the setting
+         * @param blockers some of the tickets ahead: as long as all of them exist, the place has to wait. Empty if it
+         *     waits for the setting
          */
         record Behind(List<QueueEntry> blockers) implements Decision {}
 

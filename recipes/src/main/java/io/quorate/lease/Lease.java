@@ -9,10 +9,12 @@ import java.util.function.Consumer;
 /**
  * One grant of a lock, a permit or a leadership.
  *
- * <p>A lost lease never comes back; a new grant is a new lease with a larger token. Any thread may call the methods, and none of them waits.
+ * <p>A lost lease never comes back; a new grant is a new lease with a larger token. Any thread may call the methods,
+ * and none of them waits.
  *
- * <p>Validity does not depend on a thread, a timer or a connection flag. {@link #isHeld()} compares the clock with a proven deadline: until then, the
- * backend cannot have granted the ownership to another client. A process that was paused for longer finds the lease lost at its first call.
+ * <p>Validity does not depend on a thread, a timer or a connection flag. {@link #isHeld()} compares the clock with a
+ * proven deadline: until then, the backend cannot have granted the ownership to another client. A process that was
+ * paused for longer finds the lease lost at its first call.
  */
 public interface Lease {
 
@@ -28,8 +30,8 @@ public interface Lease {
     /**
      * Returns whether the ownership is proven at this moment. Once false it stays false.
      *
-     * <p>It says nothing about the next moment. Put writes that a stale holder must not make into a commit with the {@link #guard()}, or
-     * behind a {@link FencingGate}.
+     * <p>It says nothing about the next moment. Put writes that a stale holder must not make into a commit with the
+     * {@link #guard()}, or behind a {@link FencingGate}.
      */
     boolean isHeld();
 
@@ -53,14 +55,14 @@ public interface Lease {
     Duration remaining();
 
     /**
-     * Returns a guard for a commit: the commit happens only if no other client has received the ownership by then. This does not depend on
-     * clocks or pauses.
+     * Returns a guard for a commit: the commit happens only if no other client has received the ownership by then. This
+     * does not depend on clocks or pauses.
      */
     Guard guard();
 
     /**
-     * Registers a callback for the loss of the lease. The callback executor runs it at most once, after the state has changed, and at once if the
-     * lease is lost already. It does not run after the holder gave the lease back.
+     * Registers a callback for the loss of the lease. The callback executor runs it at most once, after the state has
+     * changed, and at once if the lease is lost already. It does not run after the holder gave the lease back.
      *
      * @return closes to forget the callback
      */
@@ -70,7 +72,10 @@ public interface Lease {
     public enum State {
         /** Proven, with a live connection. */
         HELD,
-        /** Still proven, but without a connection. It is {@code HELD} again if the connection returns before the deadline. */
+        /**
+         * Still proven, but without a connection. It is {@code HELD} again if the connection returns before the
+         * deadline.
+         */
         SUSPENDED,
         /** Given back by its holder. Terminal. */
         RELEASED,
@@ -81,8 +86,8 @@ public interface Lease {
     /**
      * Decides whether a lease is held while its session has no connection and its proven deadline lies ahead.
      *
-     * <p>Neither policy lasts beyond that deadline. The news that the session has expired would come too late: the backend may have given the lock
-     * to another client by then.
+     * <p>Neither policy lasts beyond that deadline. The news that the session has expired would come too late: the
+     * backend may have given the lock to another client by then.
      */
     public enum SuspensionPolicy {
         /** The lease is held until the proven deadline. It survives if the connection returns before that. */
@@ -103,7 +108,10 @@ public interface Lease {
         SESSION_CLOSED("the session was closed"),
         /** Another client or an operator deleted the entry that stands for the ownership. */
         ENTRY_DELETED("another client or an operator deleted its entry"),
-        /** The backend refused or ended the watch on the entry. The holder would not have noticed an eviction, so the client gave the entry back. */
+        /**
+         * The backend refused or ended the watch on the entry. The holder would not have noticed an eviction, so the
+         * client gave the entry back.
+         */
         WATCH_FAILED("the backend refused to watch its entry"),
         /** The holder gave it back. */
         RELEASED("it was released");

@@ -1,9 +1,9 @@
 package io.quorate.lease;
+
 import io.quorate.QuorateListener;
 import io.quorate.internal.Printable;
-import java.time.Duration;
-
 import io.quorate.lease.Lease.LossCause;
+import java.time.Duration;
 
 /** An event of a lock or a semaphore. A {@link QuorateListener} receives it. Later releases may add events. */
 public sealed interface LockEvent extends QuorateListener.Event {
@@ -21,7 +21,8 @@ public sealed interface LockEvent extends QuorateListener.Event {
      *
      * @param token the fencing token of the lease
      * @param waited the time since the call
-     * @param waiters the number of other contenders in the queue that this client knows of: its own ones, and those ahead of them
+     * @param waiters the number of other contenders in the queue that this client knows of: its own ones, and those
+     *     ahead of them
      */
     record Acquired(String family, long token, Duration waited, int waiters) implements LockEvent {
         @Override

@@ -11,10 +11,12 @@ import java.util.function.Consumer;
 public interface LockLease extends Lease, AutoCloseable {
 
     /**
-     * Gives the lock back. Idempotent. Does nothing if the lease is lost, and never affects the lease of a later holder.
+     * Gives the lock back. Idempotent. Does nothing if the lease is lost, and never affects the lease of a later
+     * holder.
      *
-     * <p>The lease has ended when this returns. The future completes once the next waiter can have the lock; it never fails. The client
-     * repeats the removal until the backend confirms it or the session ends, which frees the lock as well.
+     * <p>The lease has ended when this returns. The future completes once the next waiter can have the lock; it never
+     * fails. The client repeats the removal until the backend confirms it or the session ends, which frees the lock as
+     * well.
      */
     CompletableFuture<Void> closeAsync();
 
@@ -23,9 +25,10 @@ public interface LockLease extends Lease, AutoCloseable {
     void close();
 
     /**
-     * Registers a callback for requests to let go; see {@link Contended#requestRevocation}. The callback executor runs it, one call at a
-     * time, at once if there is a request, and not after the lease has ended. If several requests arrive in quick succession, the callback
-     * receives the last one, and perhaps earlier ones before it. The callback decides whether to release.
+     * Registers a callback for requests to let go; see {@link Contended#requestRevocation}. The callback executor runs
+     * it, one call at a time, at once if there is a request, and not after the lease has ended. If several requests
+     * arrive in quick succession, the callback receives the last one, and perhaps earlier ones before it. The callback
+     * decides whether to release.
      *
      * <p>A registration sets one watch in the backend, which ends with the lease.
      *
@@ -38,7 +41,8 @@ public interface LockLease extends Lease, AutoCloseable {
      *
      * @param requestedBy the owner name of the client that asks
      * @param reason why, in its words
-     * @param since when the backend received the first request for this name that it still keeps, by its wall clock; for display
+     * @param since when the backend received the first request for this name that it still keeps, by its wall clock;
+     *     for display
      */
     public record RevocationRequest(String requestedBy, String reason, Instant since) {
 

@@ -15,8 +15,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tickets of one session in one queue, of which there may be very many: no method takes time in proportion to their number unless it returns
- * as many. Confined to the session's event loop.
+ * The tickets of one session in one queue, of which there may be very many: no method takes time in proportion to their
+ * number unless it returns as many. Confined to the session's event loop.
  */
 final class OwnTickets {
 

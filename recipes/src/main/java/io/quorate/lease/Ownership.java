@@ -1,7 +1,4 @@
 package io.quorate.lease;
-import io.quorate.recipe.Listeners;
-import io.quorate.recipe.Failures;
-import io.quorate.recipe.SerialExecutor;
 
 import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
@@ -15,6 +12,9 @@ import io.quorate.SessionClosedException;
 import io.quorate.Subscription;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.Lease.SuspensionPolicy;
+import io.quorate.recipe.Failures;
+import io.quorate.recipe.Listeners;
+import io.quorate.recipe.SerialExecutor;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.Ticket;
@@ -32,8 +32,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A granted ticket: the lease of a lock, and what all other leases and leaderships are made of.
  *
- * <p>The thread that first observes the end, such as a deadline that has passed or a deleted entry, sets its cause by one compare-and-set. It then
- * calls the callbacks and gives the ticket back. Everything else happens on the session's event loop.
+ * <p>The thread that first observes the end, such as a deadline that has passed or a deleted entry, sets its cause by
+ * one compare-and-set. It then calls the callbacks and gives the ticket back. Everything else happens on the session's
+ * event loop.
  */
 public final class Ownership implements LockLease {
 
@@ -70,8 +71,8 @@ public final class Ownership implements LockLease {
      *
      * @param what what is owned, in words, for error messages
      * @param callbackExecutor where callbacks run, one at a time
-     * @param onEnd called once when the ownership ends, also by a release. The thread that ends it calls this after it has changed the state and
-     *     requested the removal of the ticket. It must not wait
+     * @param onEnd called once when the ownership ends, also by a release. The thread that ends it calls this after it
+     *     has changed the state and requested the removal of the ticket. It must not wait
      */
     public Ownership(
             String what,
@@ -92,7 +93,8 @@ public final class Ownership implements LockLease {
     /**
      * Begins to watch the deadline. Called once, on the event loop.
      *
-     * @param onRemoved called once the backend has confirmed that the ticket is removed, on the event loop; not if the session has ended
+     * @param onRemoved called once the backend has confirmed that the ticket is removed, on the event loop; not if the
+     *     session has ended
      */
     void start(Runnable onRemoved) {
         this.onRemoved = onRemoved;
@@ -183,7 +185,9 @@ public final class Ownership implements LockLease {
         return Optional.ofNullable(end.get());
     }
 
-    /** Returns a guard that holds only as long as the ticket is exactly as it was taken: not deleted, and not shared. */
+    /**
+     * Returns a guard that holds only as long as the ticket is exactly as it was taken: not deleted, and not shared.
+     */
     public Guard exactGuard() {
         return new Guard.Unchanged(ticket.key(), ticket.revision());
     }

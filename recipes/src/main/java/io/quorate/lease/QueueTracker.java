@@ -1,5 +1,4 @@
 package io.quorate.lease;
-import io.quorate.recipe.Failures;
 
 import static io.quorate.internal.Printable.printable;
 
@@ -8,6 +7,8 @@ import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.QuorateException;
 import io.quorate.Subscription;
+import io.quorate.internal.EscapingLogger;
+import io.quorate.recipe.Failures;
 import io.quorate.spi.Listing;
 import io.quorate.spi.QueueEntry;
 import io.quorate.spi.Read;
@@ -16,7 +17,6 @@ import io.quorate.spi.Ticket;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
 import io.quorate.spi.WatchListener;
-import io.quorate.internal.EscapingLogger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -40,32 +40,35 @@ import org.slf4j.Logger;
  * <ol>
  *   <li>The backend returns each new ticket with the list of all tickets ahead of it, in order. No ticket can get ahead
  *       later, so this list only shrinks.
- *   <li>The known line is the list of the newest ticket, followed by that ticket. {@linkplain Ticket#revision() Revisions}
- *       order the tickets, because they always increase. An older ticket that still exists is in the list of a newer one,
- *       after exactly the tickets that are still ahead of it. If it is missing there, it has left. The order in which the
- *       replies arrive does not matter, because the list of an older ticket is ignored.
- *   <li>This class never sorts tickets, and compares names only for equality. The sequence numbers of a queue that was deleted and created again start from zero, so
- *       they do not order tickets of both queues.
- *   <li>Apart from a newer list, only its absence removes a ticket from the line, and only if the observed state is not older than one in which
- *       the session knew the ticket to exist. This holds for a watch or a listing that the session requested while the ticket
- *       was in the line. Names are never reused, so a ticket that has left does not come back.
- *   <li>A list that arrives after the notification of a departure may contain the departed ticket again. That is only too careful: the session
- *       watches the ticket again and finds it absent.
- *   <li>The session watches its own tickets only if they stay for a while. After any departure, an unwatched own ticket is
- *       {@linkplain #isCertain uncertain}, because it may have been deleted earlier. A sufficiently new state settles it.
- *   <li>A ticket that came without a list gets its place when the session has read the queue. The line is then the list of the newest such
- *       ticket, unless a newer ticket has brought a list in the meantime.
+ *   <li>The known line is the list of the newest ticket, followed by that ticket. {@linkplain Ticket#revision()
+ *       Revisions} order the tickets, because they always increase. An older ticket that still exists is in the list of
+ *       a newer one, after exactly the tickets that are still ahead of it. If it is missing there, it has left. The
+ *       order in which the replies arrive does not matter, because the list of an older ticket is ignored.
+ *   <li>This class never sorts tickets, and compares names only for equality. The sequence numbers of a queue that was
+ *       deleted and created again start from zero, so they do not order tickets of both queues.
+ *   <li>Apart from a newer list, only its absence removes a ticket from the line, and only if the observed state is not
+ *       older than one in which the session knew the ticket to exist. This holds for a watch or a listing that the
+ *       session requested while the ticket was in the line. Names are never reused, so a ticket that has left does not
+ *       come back.
+ *   <li>A list that arrives after the notification of a departure may contain the departed ticket again. That is only
+ *       too careful: the session watches the ticket again and finds it absent.
+ *   <li>The session watches its own tickets only if they stay for a while. After any departure, an unwatched own ticket
+ *       is {@linkplain #isCertain uncertain}, because it may have been deleted earlier. A sufficiently new state
+ *       settles it.
+ *   <li>A ticket that came without a list gets its place when the session has read the queue. The line is then the list
+ *       of the newest such ticket, unless a newer ticket has brought a list in the meantime.
  * </ol>
  *
- * <p>If an awaited ticket leaves and others remain in the line, one request reads the queue again. The session needs none if the backend has said
- * which ticket is now the first, and that is the session's own.
+ * <p>If an awaited ticket leaves and others remain in the line, one request reads the queue again. The session needs
+ * none if the backend has said which ticket is now the first, and that is the session's own.
  *
- * <p>A ticket that waits for many others at the same time watches the queue as a whole. The backend sends no notifications
- * about tickets that the session may not read. Their names are readable, so the session lists them from time to time.
+ * <p>A ticket that waits for many others at the same time watches the queue as a whole. The backend sends no
+ * notifications about tickets that the session may not read. Their names are readable, so the session lists them from
+ * time to time.
  *
- * <p><b>Cost.</b> A session may have thousands of tickets here. The time for an event depends on the number of tickets ahead of the
- * session's first one, not on the number of all. Therefore only the oldest own tickets are watched, and a ticket with
- * other tickets of the session ahead of it needs no list.
+ * <p><b>Cost.</b> A session may have thousands of tickets here. The time for an event depends on the number of tickets
+ * ahead of the session's first one, not on the number of all. Therefore only the oldest own tickets are watched, and a
+ * ticket with other tickets of the session ahead of it needs no list.
  *
  * <p>Confined to the session's event loop.
  */
@@ -77,18 +80,24 @@ final class QueueTracker {
     private static final Duration LOOK_INTERVAL = Duration.ofMillis(500);
 
     /**
-     * How long the session holds a ticket before it watches it. Most locks are released earlier, and the reply to the removal then says that the
-     * ticket has left. Twice this time is the longest delay before the session notices that an operator deleted its ticket.
+     * How long the session holds a ticket before it watches it. Most locks are released earlier, and the reply to the
+     * removal then says that the ticket has left. Twice this time is the longest delay before the session notices that
+     * an operator deleted its ticket.
      */
     private static final Duration HELD_UNWATCHED = Duration.ofMillis(10);
 
-    /** How long a ticket waits before the session watches it, provided that the session reads the queue or hears of its first ticket before the grant. */
+    /**
+     * How long a ticket waits before the session watches it, provided that the session reads the queue or hears of its
+     * first ticket before the grant.
+     */
     private static final Duration WAITING_UNWATCHED = Duration.ofMillis(100);
 
     /** The most tickets of others that get a watch each. For more of them, the session watches the whole queue. */
     private static final int MAX_BLOCKER_WATCHES = 8;
 
-    /** The most waiting tickets of the session that are watched. These are the oldest, because they are granted first. */
+    /**
+     * The most waiting tickets of the session that are watched. These are the oldest, because they are granted first.
+     */
     private static final int MAX_WAITING_WATCHED = 16;
 
     /** The owner of places in the queue. Called on the event loop. */
@@ -103,7 +112,10 @@ final class QueueTracker {
         /** The known state of the other tickets has changed. */
         void othersChanged();
 
-        /** The session would not notice the deletion of this ticket of its own, because the watch on it has ended or was refused. */
+        /**
+         * The session would not notice the deletion of this ticket of its own, because the watch on it has ended or was
+         * refused.
+         */
         void ownUnwatched(Ticket ticket, QuorateException cause);
 
         /** The session would not notice when the tickets ahead leave. */
@@ -131,7 +143,10 @@ final class QueueTracker {
     /** The watches on the tickets of others. */
     private final Map<QueueEntry, TicketWatch> blockerWatches = new HashMap<>();
 
-    /** The tickets that have not left as far as the session knows, in the order of the queue. It contains all own tickets except the unlisted ones. */
+    /**
+     * The tickets that have not left as far as the session knows, in the order of the queue. It contains all own
+     * tickets except the unlisted ones.
+     */
     private Set<QueueEntry> line = new LinkedHashSet<>();
 
     /** The revision of the newest ticket, whose list became the line. */
@@ -164,7 +179,8 @@ final class QueueTracker {
     }
 
     /**
-     * Adds a new ticket of the session. Reports own tickets that have left, as its list or that of a newer ticket shows.
+     * Adds a new ticket of the session. Reports own tickets that have left, as its list or that of a newer ticket
+     * shows.
      *
      * @param listed whether the ticket came with the list of the tickets ahead of it
      */
@@ -216,8 +232,8 @@ final class QueueTracker {
     }
 
     /**
-     * Watches the tickets that the session holds, and the oldest of those that wait. The session sends later requests after these, so their answers
-     * show a state that is not older.
+     * Watches the tickets that the session holds, and the oldest of those that wait. The session sends later requests
+     * after these, so their answers show a state that is not older.
      */
     void watchOwn() {
         boolean unused = watchOwnUpTo(Long.MAX_VALUE);
@@ -304,7 +320,8 @@ final class QueueTracker {
     /**
      * Waits for these tickets to leave, and for no others.
      *
-     * @param looksAgain whether the session reads the queue anyway when they have left, so that its own tickets need no watch until then
+     * @param looksAgain whether the session reads the queue anyway when they have left, so that its own tickets need no
+     *     watch until then
      */
     void watchBlockers(List<QueueEntry> blockers, boolean looksAgain) {
         boolean many = blockers.size() > MAX_BLOCKER_WATCHES;
@@ -399,7 +416,8 @@ final class QueueTracker {
     /**
      * Marks own tickets as uncertain after a departure: they may have left before it, without a report.
      *
-     * @param asked the number of the watch that has reported the departure. Watches that were requested before it would have reported first
+     * @param asked the number of the watch that has reported the departure. Watches that were requested before it would
+     *     have reported first
      */
     private void doubt(long asked) {
         Set<QueueEntry> watchedBefore = new HashSet<>();
@@ -412,7 +430,10 @@ final class QueueTracker {
         departures++;
     }
 
-    /** Reports the own tickets among those that have left. All are removed first, so that the listener finds none of them here. */
+    /**
+     * Reports the own tickets among those that have left. All are removed first, so that the listener finds none of
+     * them here.
+     */
     private void ownLeft(List<QueueEntry> departed) {
         List<Ticket> tickets = new ArrayList<>();
         for (QueueEntry entry : departed) {
@@ -445,8 +466,8 @@ final class QueueTracker {
     }
 
     /**
-     * Reads the queue, which also shows the tickets ahead of those that came without a list. Only tickets that are in the line now can be found
-     * missing, because the answer may be older than later tickets.
+     * Reads the queue, which also shows the tickets ahead of those that came without a list. Only tickets that are in
+     * the line now can be found missing, because the answer may be older than later tickets.
      */
     void read() {
         if (reading) {
@@ -483,7 +504,10 @@ final class QueueTracker {
         });
     }
 
-    /** Puts the tickets that came without a list into the line, up to a revision that was known when the session read the queue. */
+    /**
+     * Puts the tickets that came without a list into the line, up to a revision that was known when the session read
+     * the queue.
+     */
     private void lineUp(List<Key> keys, long upTo) {
         Ticket ticket = own.newestUnlisted(upTo);
         if (ticket == null) {
@@ -638,7 +662,10 @@ final class QueueTracker {
             }
         }
 
-        /** Returns whether the line contains a ticket whose departure this watch will not report, because it has reported it or never saw the ticket. */
+        /**
+         * Returns whether the line contains a ticket whose departure this watch will not report, because it has
+         * reported it or never saw the ticket.
+         */
         boolean isMissingTickets() {
             return isComplete && line.stream().anyMatch(entry -> !there.contains(entry) && !own.contains(entry));
         }

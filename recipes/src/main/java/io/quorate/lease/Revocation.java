@@ -1,5 +1,4 @@
 package io.quorate.lease;
-import io.quorate.recipe.Failures;
 
 import io.quorate.Bytes;
 import io.quorate.Entry;
@@ -7,12 +6,13 @@ import io.quorate.Key;
 import io.quorate.QuorateException;
 import io.quorate.SessionClosedException;
 import io.quorate.Subscription;
+import io.quorate.internal.EscapingLogger;
+import io.quorate.recipe.Failures;
 import io.quorate.spi.Session;
 import io.quorate.spi.Ticket;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
 import io.quorate.spi.WatchListener;
-import io.quorate.internal.EscapingLogger;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * A request to let go, as it is kept beside the tickets of a queue: one entry per queue, which the next request replaces, and which ends with
- * the session of its requester.
+ * A request to let go, as it is kept beside the tickets of a queue: one entry per queue, which the next request
+ * replaces, and which ends with the session of its requester.
  *
  * <p>It names the last of the holders it is meant for by its token. Later holders are not asked.
  *

@@ -6,7 +6,6 @@ import io.quorate.spi.QueueEntry;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.Ticket;
-import io.quorate.internal.EscapingLogger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -15,13 +14,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
-import org.slf4j.Logger;
 
 /**
  * The queues in which one session has tickets. Confined to the session's event loop, except for {@link #session()}.
  *
- * <p>A {@link WaitingLine} keeps its state for a few seconds after the last use, because clients often acquire the same lock again soon. The number of
- * idle lines is bounded.
+ * <p>A {@link WaitingLine} keeps its state for a few seconds after the last use, because clients often acquire the same
+ * lock again soon. The number of idle lines is bounded.
  */
 final class SessionQueues {
 

@@ -1,5 +1,4 @@
 package io.quorate.lease;
-import io.quorate.recipe.Failures;
 
 import io.quorate.AccessDeniedException;
 import io.quorate.BackendUnavailableException.Reason;
@@ -8,6 +7,7 @@ import io.quorate.Entry;
 import io.quorate.QuorateException;
 import io.quorate.Subscription;
 import io.quorate.TooLargeException;
+import io.quorate.recipe.Failures;
 import io.quorate.spi.Session;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * An entry beside a queue on which its rule depends, watched by a session for as long as it has places there.
  *
- * <p>If the entry is missing, the session creates it. If several sessions try, one succeeds, and the others see its value. A session that may
- * not watch or create the entry, for lack of rights or at a limit, gets an error. Confined to the session's event loop.
+ * <p>If the entry is missing, the session creates it. If several sessions try, one succeeds, and the others see its
+ * value. A session that may not watch or create the entry, for lack of rights or at a limit, gets an error. Confined to
+ * the session's event loop.
  */
 final class SettingWatch implements WatchListener {
 

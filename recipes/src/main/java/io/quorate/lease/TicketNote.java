@@ -9,7 +9,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The value of a ticket: the name of its owner, and notes behind it. A NUL separates them, which no owner name contains.
+ * The value of a ticket: the name of its owner, and notes behind it. A NUL separates them, which no owner name
+ * contains.
  *
  * @param owner the name of the owner
  * @param address the address that a candidate for leadership announces

@@ -2,8 +2,8 @@ package io.quorate.lease;
 
 import io.quorate.Entry;
 import io.quorate.Key;
-import io.quorate.lease.GrantRule.QueueState;
 import io.quorate.lease.GrantRule.Decision;
+import io.quorate.lease.GrantRule.QueueState;
 import io.quorate.spi.Listing;
 import io.quorate.spi.QueueEntry;
 import io.quorate.spi.Read;
@@ -19,7 +19,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Finds out without a write whether a new ticket would have its turn at once in some queues.
  *
- * <p>A ticket in the way may share its turn, although its label says that it does not. Only its value shows that, so the look reads it as well.
+ * <p>A ticket in the way may share its turn, although its label says that it does not. Only its value shows that, so
+ * the look reads it as well.
  */
 final class TryAcquireCheck {
 
@@ -33,8 +34,8 @@ final class TryAcquireCheck {
     }
 
     /**
-     * Asks for everything at once. The future completes on the event loop: with those of the tickets in the way that turned out to share their turn,
-     * or with nothing if others are in the way.
+     * Asks for everything at once. The future completes on the event loop: with those of the tickets in the way that
+     * turned out to share their turn, or with nothing if others are in the way.
      */
     CompletableFuture<Optional<Set<QueueEntry>>> begin() {
         CompletableFuture<Optional<Entry>> setting = setting();
@@ -85,7 +86,10 @@ final class TryAcquireCheck {
         return shares;
     }
 
-    /** Returns the tickets among the keys that a listing of a queue contains. The listing has them in the order of the queue. */
+    /**
+     * Returns the tickets among the keys that a listing of a queue contains. The listing has them in the order of the
+     * queue.
+     */
     static List<QueueEntry> tickets(List<Key> keys) {
         List<QueueEntry> tickets = new ArrayList<>();
         for (Key key : keys) {

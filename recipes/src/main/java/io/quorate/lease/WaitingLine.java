@@ -1,13 +1,13 @@
 package io.quorate.lease;
-import io.quorate.recipe.Failures;
 
 import io.quorate.Key;
 import io.quorate.QuorateException;
 import io.quorate.SessionClosedException;
 import io.quorate.SessionExpiredException;
-import io.quorate.lease.GrantRule.QueueState;
 import io.quorate.lease.GrantRule.Decision;
+import io.quorate.lease.GrantRule.QueueState;
 import io.quorate.lease.Lease.LossCause;
+import io.quorate.recipe.Failures;
 import io.quorate.spi.QueueEntry;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
@@ -29,15 +29,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The places of one session in one queue, shared by all its waiters and holders there.
  *
- * <p>The line judges only the first of the session's waiting places, and watches only the tickets that block it, because no place behind it
- * can have a turn earlier. So a hand-over is one notification to one session. It needs no request if the place was right behind the ticket
- * that has left.
+ * <p>The line judges only the first of the session's waiting places, and watches only the tickets that block it,
+ * because no place behind it can have a turn earlier. So a hand-over is one notification to one session. It needs no
+ * request if the place was right behind the ticket that has left.
  *
- * <p>A turn becomes a grant only while the session is connected, the ticket was seen over the present connection, and the proven deadline lies
- * ahead. Then the ticket exists, and no other client can have the turn.
+ * <p>A turn becomes a grant only while the session is connected, the ticket was seen over the present connection, and
+ * the proven deadline lies ahead. Then the ticket exists, and no other client can have the turn.
  *
- * <p>The line keeps no ticket that it cannot follow. If the backend refuses or ends a watch, the waiters that depend on it fail and give their tickets
- * back, and a holder loses its lease. Later places try again.
+ * <p>The line keeps no ticket that it cannot follow. If the backend refuses or ends a watch, the waiters that depend on
+ * it fail and give their tickets back, and a holder loses its lease. Later places try again.
  *
  * <p>Confined to the session's event loop.
  */
@@ -50,8 +50,8 @@ final class WaitingLine implements QueueTracker.Listener {
     private final QueueTracker tracker;
 
     /**
-     * The waiting places by the revisions of their tickets, which give the order even if the queue was deleted and created again. Places of
-     * both queues can wait here until the news of the deletion arrives.
+     * The waiting places by the revisions of their tickets, which give the order even if the queue was deleted and
+     * created again. Places of both queues can wait here until the news of the deletion arrives.
      */
     private final NavigableMap<Long, Waiter> waiting = new TreeMap<>();
 
@@ -72,7 +72,10 @@ final class WaitingLine implements QueueTracker.Listener {
     private boolean idleSinceLastLook;
     private @Nullable SettingWatch setting;
 
-    /** Whether the last watch on an own ticket has failed. A grant then waits for its watch, so that an attempt fails instead of a lease. */
+    /**
+     * Whether the last watch on an own ticket has failed. A grant then waits for its watch, so that an attempt fails
+     * instead of a lease.
+     */
     private boolean watchesBeforeGrant;
 
     /** Why the session has ended; {@code null} while it lives. */
@@ -96,8 +99,8 @@ final class WaitingLine implements QueueTracker.Listener {
     }
 
     /**
-     * Returns whether so many places of the session wait here that another one need not know the tickets ahead of it: its turn comes after
-     * theirs. This saves the backend a list of the whole queue for each ticket.
+     * Returns whether so many places of the session wait here that another one need not know the tickets ahead of it:
+     * its turn comes after theirs. This saves the backend a list of the whole queue for each ticket.
      */
     boolean isCrowded() {
         return enqueuing + waiting.size() >= CROWD;
@@ -189,7 +192,9 @@ final class WaitingLine implements QueueTracker.Listener {
                 : new SessionExpiredException(session.id());
     }
 
-    /** The state of the session has changed. All lines have learned of a terminal state before, by {@link #sessionEnds}. */
+    /**
+     * The state of the session has changed. All lines have learned of a terminal state before, by {@link #sessionEnds}.
+     */
     void sessionIs(SessionState state) {
         if (state == SessionState.SUSPENDED) {
             suspensions++;
@@ -298,8 +303,9 @@ final class WaitingLine implements QueueTracker.Listener {
     /**
      * Adds a ticket.
      *
-     * @param fresh whether the present connection is the one over which the ticket was requested. If not, the ticket may have been created long
-     *     ago and deleted since, and the tickets ahead of it may have left after that. Its arrival then does not prove that it exists.
+     * @param fresh whether the present connection is the one over which the ticket was requested. If not, the ticket
+     *     may have been created long ago and deleted since, and the tickets ahead of it may have left after that. Its
+     *     arrival then does not prove that it exists.
      */
     private void arrived(Waiter place, Ticket ticket, boolean listed, boolean fresh) {
         if (place.isEnded()) {
@@ -444,7 +450,10 @@ final class WaitingLine implements QueueTracker.Listener {
         return verdict(place, others) instanceof Decision.Behind;
     }
 
-    /** Returns whether requests and grants are possible. A watch may report the end of the session before the session does. */
+    /**
+     * Returns whether requests and grants are possible. A watch may report the end of the session before the session
+     * does.
+     */
     @Override
     public boolean isOpen() {
         return end == null && !session.state().isTerminal();

@@ -8,14 +8,18 @@ import io.quorate.spi.Watch;
 import io.quorate.spi.WatchListener;
 import java.util.concurrent.RejectedExecutionException;
 
-/** Opens watches for code that runs on the event loop, where an exception from {@link Session#watch} would reach no caller. */
+/**
+ * Opens watches for code that runs on the event loop, where an exception from {@link Session#watch} would reach no
+ * caller.
+ */
 final class Watches {
 
     private Watches() {}
 
     /**
-     * Opens a watch. If the backend refuses it, a later task of the event loop passes the refusal to {@link WatchListener#onEnd}, unless the watch
-     * is closed by then. The listener thus handles a watch that never began like one that has ended. Called and closed on the event loop.
+     * Opens a watch. If the backend refuses it, a later task of the event loop passes the refusal to
+     * {@link WatchListener#onEnd}, unless the watch is closed by then. The listener thus handles a watch that never
+     * began like one that has ended. Called and closed on the event loop.
      */
     static Subscription open(Session session, Key key, Watch.Scope scope, WatchListener listener) {
         try {

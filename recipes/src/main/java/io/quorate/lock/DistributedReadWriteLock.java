@@ -1,27 +1,29 @@
 package io.quorate.lock;
-import io.quorate.lease.LockLease;
-import io.quorate.lease.Contended;
-import io.quorate.lease.Acquirable;
 
 import io.quorate.Guard;
 import io.quorate.TimeoutExceededException;
+import io.quorate.lease.Acquirable;
+import io.quorate.lease.Contended;
+import io.quorate.lease.LockLease;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * A fair and fenced lock between processes that either many hold for reading or one for writing.
  *
- * <p>Readers and writers share one queue. A reader waits for the last writer ahead of it, and a writer for everything ahead of it.
- * Neither can starve. An uncontended acquisition is one round trip. A release notifies only the contenders whose turn it brings.
+ * <p>Readers and writers share one queue. A reader waits for the last writer ahead of it, and a writer for everything
+ * ahead of it. Neither can starve. An uncontended acquisition is one round trip. A release notifies only the contenders
+ * whose turn it brings.
  *
- * <p><b>Tokens.</b> Each lease has its own token, which is its place in the queue. The token of a writer is greater than the tokens of
- * all readers and writers before it. The order of the tokens of simultaneous readers has no meaning.
+ * <p><b>Tokens.</b> Each lease has its own token, which is its place in the queue. The token of a writer is greater
+ * than the tokens of all readers and writers before it. The order of the tokens of simultaneous readers has no meaning.
  *
- * <p><b>Guards.</b> A commit with the guard of a write lease happens only while that lease is held for writing. A commit with the guard
- * of a read lease happens only while that lease is held, so no writer has changed what was read under it. Other readers may commit at
- * the same time.
+ * <p><b>Guards.</b> A commit with the guard of a write lease happens only while that lease is held for writing. A
+ * commit with the guard of a read lease happens only while that lease is held, so no writer has changed what was read
+ * under it. Other readers may commit at the same time.
  *
- * <p>The lock is not re-entrant, and a read lease cannot become a write lease: two readers that tried would wait for each other.
- * Release it, acquire the lock for writing, and read again. For the other direction see {@link WriteLease#downgrade()}.
+ * <p>The lock is not re-entrant, and a read lease cannot become a write lease: two readers that tried would wait for
+ * each other. Release it, acquire the lock for writing, and read again. For the other direction see
+ * {@link WriteLease#downgrade()}.
  *
  * <p>It shares nothing with a lock of the same name from {@link io.quorate.Quorate#lock(String)}.
  */
@@ -33,34 +35,37 @@ public interface DistributedReadWriteLock extends Contended {
     /** Returns the side for writers, which excludes all others. */
     Acquirable<WriteLease> writeLock();
 
-    /** A lock that is held for writing. The holder can turn it into one for reading, and no other writer comes in between. */
+    /**
+     * A lock that is held for writing. The holder can turn it into one for reading, and no other writer comes in
+     * between.
+     */
     interface WriteLease extends LockLease {
 
         /**
-         * Returns a guard for a commit: the commit happens only if this lease is held for writing by then. It fails after a downgrade, even if
-         * the read lease is held.
+         * Returns a guard for a commit: the commit happens only if this lease is held for writing by then. It fails
+         * after a downgrade, even if the read lease is held.
          */
         @Override
         Guard guard();
 
         /**
-         * Turns this lease into one for reading, by one atomic commit. This lease ends when the call begins. Readers right behind it
-         * enter.
+         * Turns this lease into one for reading, by one atomic commit. This lease ends when the call begins. Readers
+         * right behind it enter.
          *
-         * <p>The new lease has the same place in the queue and therefore the same token. A new token would be greater than those of the
-         * writers that wait behind it and write later.
+         * <p>The new lease has the same place in the queue and therefore the same token. A new token would be greater
+         * than those of the writers that wait behind it and write later.
          *
          * @return the lease for reading
          * @throws io.quorate.OwnershipLostException if this lease is lost
          * @throws InterruptedException if the thread is interrupted while it waits; the lock is then given back
-         * @throws TimeoutExceededException if the backend did not answer within the operation timeout of the client; the lock is
-         *     then given back
+         * @throws TimeoutExceededException if the backend did not answer within the operation timeout of the client;
+         *     the lock is then given back
          */
         LockLease downgrade() throws InterruptedException;
 
         /**
-         * Turns this lease into one for reading, without blocking. The future completes on the callback executor of the client;
-         * if it fails, or is completed by other means, the lock is given back. See {@link #downgrade()}.
+         * Turns this lease into one for reading, without blocking. The future completes on the callback executor of the
+         * client; if it fails, or is completed by other means, the lock is given back. See {@link #downgrade()}.
          */
         CompletableFuture<LockLease> downgradeAsync();
     }

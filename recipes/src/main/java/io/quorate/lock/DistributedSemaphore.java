@@ -1,31 +1,33 @@
 package io.quorate.lock;
-import io.quorate.lease.LockLease;
-import io.quorate.lease.Contended;
-import io.quorate.lease.Acquirable;
 
 import io.quorate.TimeoutExceededException;
+import io.quorate.lease.Acquirable;
+import io.quorate.lease.Contended;
+import io.quorate.lease.LockLease;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * A fair semaphore between processes: each acquisition takes as many permits as it needs.
  *
- * <p>An acquisition is one entry in the queue and one round trip, for any number of permits. It succeeds when it fits into the semaphore together
- * with everything ahead of it. No acquisition overtakes a larger one, and none holds some of its permits while it waits for the others.
- * Acquiring through this interface takes one permit; {@link #weighing} takes more.
+ * <p>An acquisition is one entry in the queue and one round trip, for any number of permits. It succeeds when it fits
+ * into the semaphore together with everything ahead of it. No acquisition overtakes a larger one, and none holds some
+ * of its permits while it waits for the others. Acquiring through this interface takes one permit; {@link #weighing}
+ * takes more.
  *
- * <p><b>The number of permits</b> is stored in the backend and can change while the semaphore is in use. If it rises, waiters enter. If it
- * falls, holders keep their permits, and no waiter enters until enough permits were released. An acquisition of more permits than the
- * semaphore has would block everything behind it. It fails with {@link io.quorate.TooLargeException}, either at once or when the number falls.
+ * <p><b>The number of permits</b> is stored in the backend and can change while the semaphore is in use. If it rises,
+ * waiters enter. If it falls, holders keep their permits, and no waiter enters until enough permits were released. An
+ * acquisition of more permits than the semaphore has would block everything behind it. It fails with
+ * {@link io.quorate.TooLargeException}, either at once or when the number falls.
  *
- * <p><b>A release</b> notifies the first waiter, and the waiters that watched exactly this holder. There are none if the permits are released in
- * the order of their acquisition, and otherwise fewer than there are permits. A waiter that waits for more than eight holders at the same time
- * watches the whole queue.
+ * <p><b>A release</b> notifies the first waiter, and the waiters that watched exactly this holder. There are none if
+ * the permits are released in the order of their acquisition, and otherwise fewer than there are permits. A waiter that
+ * waits for more than eight holders at the same time watches the whole queue.
  *
- * <p>{@link #view()} distinguishes holders from waiters by the present number of permits. After the number has fallen, it may list holders as
- * waiters for a while.
+ * <p>{@link #view()} distinguishes holders from waiters by the present number of permits. After the number has fallen,
+ * it may list holders as waiters for a while.
  *
- * <p>Tokens increase in the order of the queue. They identify holders, but cannot fence them, because several hold at the same time. A
- * commit with the guard of a lease happens only while the permits of that lease are held.
+ * <p>Tokens increase in the order of the queue. They identify holders, but cannot fence them, because several hold at
+ * the same time. A commit with the guard of a lease happens only while the permits of that lease are held.
  */
 public interface DistributedSemaphore extends Acquirable<LockLease>, Contended {
 
@@ -39,7 +41,8 @@ public interface DistributedSemaphore extends Acquirable<LockLease>, Contended {
 
     /**
      * Returns the number of permits there are in all. As long as none is stored, it is the
-     * {@linkplain SemaphoreOptions#initialPermits() initial number} of this very object, and others may see another one.
+     * {@linkplain SemaphoreOptions#initialPermits() initial number} of this very object, and others may see another
+     * one.
      *
      * @throws InterruptedException if the thread is interrupted while it waits for the answer
      * @throws TimeoutExceededException if the backend did not answer within the operation timeout of the client
@@ -50,8 +53,9 @@ public interface DistributedSemaphore extends Acquirable<LockLease>, Contended {
     CompletableFuture<Integer> permitsAsync();
 
     /**
-     * Returns how many permits are free, for display; the number may have changed when this returns. Waiters may be ahead of a new
-     * acquisition. Never negative. After the number of permits has fallen, some holders may not be counted.
+     * Returns how many permits are free, for display; the number may have changed when this returns. Waiters may be
+     * ahead of a new acquisition. Never negative. After the number of permits has fallen, some holders may not be
+     * counted.
      *
      * @throws InterruptedException if the thread is interrupted while it waits for the answer
      * @throws TimeoutExceededException if the backend did not answer within the operation timeout of the client

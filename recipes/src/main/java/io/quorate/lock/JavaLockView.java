@@ -14,8 +14,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A distributed lock with the manners of {@code java.util.concurrent}: a local lock decides between the threads of this process and counts
- * re-entries, its outermost holder holds the lease.
+ * A distributed lock with the manners of {@code java.util.concurrent}: a local lock decides between the threads of this
+ * process and counts re-entries, its outermost holder holds the lease.
  */
 final class JavaLockView implements Lock {
 
@@ -67,8 +67,8 @@ final class JavaLockView implements Lock {
      * Gives up one hold.
      *
      * @throws IllegalMonitorStateException if the calling thread does not hold it
-     * @throws io.quorate.OwnershipLostException if this was the outermost hold and the lease was lost in the meantime; the hold is
-     *     given up all the same
+     * @throws io.quorate.OwnershipLostException if this was the outermost hold and the lease was lost in the meantime;
+     *     the hold is given up all the same
      */
     @Override
     public void unlock() {
@@ -116,7 +116,10 @@ final class JavaLockView implements Lock {
         }
     }
 
-    /** Acquires again if the thread is interrupted meanwhile. The interrupt is left to the caller, as {@link Lock} has it. */
+    /**
+     * Acquires again if the thread is interrupted meanwhile. The interrupt is left to the caller, as {@link Lock} has
+     * it.
+     */
     private static <T> T uninterruptibly(Acquiring<T, InterruptedException> acquiring) {
         boolean interrupted = Thread.interrupted();
         try {

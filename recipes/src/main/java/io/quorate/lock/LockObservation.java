@@ -1,11 +1,11 @@
 package io.quorate.lock;
-import io.quorate.recipe.RecipeContext;
-import io.quorate.lease.LockEvent;
 
 import io.quorate.QuorateListener;
 import io.quorate.lease.Acquisition;
-import io.quorate.lease.Ownership;
 import io.quorate.lease.Lease.LossCause;
+import io.quorate.lease.LockEvent;
+import io.quorate.lease.Ownership;
+import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.Session;
 import io.quorate.spi.Ticker;
 import java.time.Duration;
@@ -30,7 +30,9 @@ public final class LockObservation implements Acquisition.Observer {
 
     /** Returns an observer of one attempt for the lock, semaphore or the like of the given name. */
     public static Acquisition.Observer of(String name, RecipeContext events) {
-        return events.hasListener() ? new LockObservation(QuorateListener.Event.familyOf(name), events) : Acquisition.Observer.NONE;
+        return events.hasListener()
+                ? new LockObservation(QuorateListener.Event.familyOf(name), events)
+                : Acquisition.Observer.NONE;
     }
 
     @Override

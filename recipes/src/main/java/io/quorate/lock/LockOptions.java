@@ -46,7 +46,9 @@ public final class LockOptions {
             this.suspensionPolicy = from.suspensionPolicy;
         }
 
-        /** Sets what a lease does while its session has no connection. By default it is held until its proven deadline. */
+        /**
+         * Sets what a lease does while its session has no connection. By default it is held until its proven deadline.
+         */
         public Builder suspensionPolicy(SuspensionPolicy value) {
             this.suspensionPolicy = value;
             return this;

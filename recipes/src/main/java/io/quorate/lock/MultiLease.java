@@ -5,10 +5,10 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.Guard;
 import io.quorate.Subscription;
-import io.quorate.lease.Ownership;
 import io.quorate.lease.Lease;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.LockLease;
+import io.quorate.lease.Ownership;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -3,12 +3,12 @@ package io.quorate.lock;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.TimeoutExceededException;
+import io.quorate.lease.Acquirable;
 import io.quorate.lease.Acquisition;
 import io.quorate.lease.Claim;
-import io.quorate.recipe.RecipeContext;
-import io.quorate.lease.Ownership;
-import io.quorate.lease.Acquirable;
 import io.quorate.lease.LockLease;
+import io.quorate.lease.Ownership;
+import io.quorate.recipe.RecipeContext;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +29,10 @@ class QueueAcquirable<L extends LockLease> extends QueueContended implements Acq
      * @param toLease makes the lease of the ownerships, one for each queue
      */
     QueueAcquirable(
-            RecipeContext context, Claim claim, Function<String, Claimed> claims, Function<List<Ownership>, L> toLease) {
+            RecipeContext context,
+            Claim claim,
+            Function<String, Claimed> claims,
+            Function<List<Ownership>, L> toLease) {
         super(context, claim, claims);
         this.claim = claim;
         this.toLease = toLease;
@@ -74,7 +77,10 @@ class QueueAcquirable<L extends LockLease> extends QueueContended implements Acq
     }
 
     private <T> T within(Duration atMost, Acquisition<T> acquisition, String verb) throws InterruptedException {
-        return context.await(atMost, acquisition::begin, () -> new TimeoutExceededException(verb + claim.what(), atMost, acquisition.whyNotYet()));
+        return context.await(
+                atMost,
+                acquisition::begin,
+                () -> new TimeoutExceededException(verb + claim.what(), atMost, acquisition.whyNotYet()));
     }
 
     private Acquisition<L> waiting(Executor completion) {

@@ -8,17 +8,17 @@ import io.quorate.Entry;
 import io.quorate.Guard;
 import io.quorate.Key;
 import io.quorate.lease.Claim;
-import io.quorate.recipe.RecipeContext;
-import io.quorate.recipe.Failures;
+import io.quorate.lease.Contended;
+import io.quorate.lease.Contender;
 import io.quorate.lease.GrantRule;
-import io.quorate.lease.GrantRule.QueueState;
 import io.quorate.lease.GrantRule.Decision;
+import io.quorate.lease.GrantRule.QueueState;
 import io.quorate.lease.QueueSetting;
+import io.quorate.lease.QueueView;
 import io.quorate.lease.Revocation;
 import io.quorate.lease.TicketNote;
-import io.quorate.lease.Contender;
-import io.quorate.lease.QueueView;
-import io.quorate.lease.Contended;
+import io.quorate.recipe.Failures;
+import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.Listing;
 import io.quorate.spi.QueueEntry;
 import io.quorate.spi.Read;
@@ -89,7 +89,10 @@ class QueueContended implements Contended {
     @Override
     public final int requestRevocation(String reason) throws InterruptedException {
         checkReason(reason);
-        return context.awaitChange("asking the holders of " + what + " to let go", "it does no harm to ask again", () -> requesting(reason));
+        return context.awaitChange(
+                "asking the holders of " + what + " to let go",
+                "it does no harm to ask again",
+                () -> requesting(reason));
     }
 
     @Override
@@ -172,8 +175,8 @@ class QueueContended implements Contended {
     }
 
     /**
-     * Removes a request of another session. A request written over it would end with that session, which may be that of a killed
-     * process. Tries once, so that many requesters do not keep each other busy.
+     * Removes a request of another session. A request written over it would end with that session, which may be that of
+     * a killed process. Tries once, so that many requesters do not keep each other busy.
      */
     private CompletableFuture<Void> removeForeignRequest(Session session) {
         return session.get(Revocation.key(queue), Read.LATEST)

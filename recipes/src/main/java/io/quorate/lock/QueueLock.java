@@ -1,14 +1,14 @@
 package io.quorate.lock;
-import io.quorate.Bytes;
 
 import static io.quorate.internal.Printable.printable;
 
+import io.quorate.Bytes;
 import io.quorate.Key;
-import io.quorate.lease.Claim;
-import io.quorate.recipe.RecipeContext;
-import io.quorate.lease.GrantRule;
 import io.quorate.lease.Acquirable;
+import io.quorate.lease.Claim;
+import io.quorate.lease.GrantRule;
 import io.quorate.lease.LockLease;
+import io.quorate.recipe.RecipeContext;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;

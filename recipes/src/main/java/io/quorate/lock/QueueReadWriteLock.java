@@ -1,12 +1,12 @@
 package io.quorate.lock;
-import io.quorate.Bytes;
 
+import io.quorate.Bytes;
 import io.quorate.Key;
-import io.quorate.lease.Claim;
-import io.quorate.recipe.RecipeContext;
-import io.quorate.lease.GrantRule;
 import io.quorate.lease.Acquirable;
+import io.quorate.lease.Claim;
+import io.quorate.lease.GrantRule;
 import io.quorate.lease.LockLease;
+import io.quorate.recipe.RecipeContext;
 import java.util.List;
 
 /** A lock for reading and writing, whose readers and writers are tickets of one queue. */

@@ -1,20 +1,20 @@
 package io.quorate.lock;
-import io.quorate.Bytes;
 
 import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Entry;
 import io.quorate.Key;
-import io.quorate.lease.Claim;
-import io.quorate.recipe.RecipeContext;
-import io.quorate.recipe.Failures;
-import io.quorate.lease.QueueSetting;
-import io.quorate.lease.Contender;
-import io.quorate.lease.QueueView;
 import io.quorate.lease.Acquirable;
+import io.quorate.lease.Claim;
+import io.quorate.lease.Contender;
 import io.quorate.lease.LockLease;
+import io.quorate.lease.QueueSetting;
+import io.quorate.lease.QueueView;
+import io.quorate.recipe.Failures;
+import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import java.util.List;
@@ -105,7 +105,8 @@ public final class QueueSemaphore extends QueueAcquirable<LockLease> implements 
     }
 
     /**
-     * Counts the free permits. After the limit was lowered, a contender with more permits than the semaphore has must be a holder from before.
+     * Counts the free permits. After the limit was lowered, a contender with more permits than the semaphore has must
+     * be a holder from before.
      */
     private static int free(int permits, QueueView queue) {
         boolean overdrawn = queue.waiters().stream().anyMatch(contender -> contender.permits() > permits);
@@ -128,7 +129,8 @@ public final class QueueSemaphore extends QueueAcquirable<LockLease> implements 
     @Override
     public boolean compareAndSetPermits(int expected, int permits) throws InterruptedException {
         refuseNegative(permits);
-        return context.awaitChange("setting the permits of " + this, READ_FIRST, () -> changing(Optional.of(expected), permits));
+        return context.awaitChange(
+                "setting the permits of " + this, READ_FIRST, () -> changing(Optional.of(expected), permits));
     }
 
     @Override

@@ -1,29 +1,27 @@
 package io.quorate.lock;
-import io.quorate.Bytes;
 
 import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.Bytes;
 import io.quorate.Guard;
 import io.quorate.OwnershipLostException;
 import io.quorate.Subscription;
-import io.quorate.recipe.CallbackExecutor;
-import io.quorate.recipe.RecipeContext;
-import io.quorate.recipe.Failures;
-import io.quorate.lease.Ownership;
 import io.quorate.lease.Lease;
 import io.quorate.lease.Lease.LossCause;
-import io.quorate.lock.DistributedReadWriteLock.WriteLease;
 import io.quorate.lease.LockLease;
+import io.quorate.lease.Ownership;
+import io.quorate.lock.DistributedReadWriteLock.WriteLease;
+import io.quorate.recipe.CallbackExecutor;
+import io.quorate.recipe.Failures;
+import io.quorate.recipe.RecipeContext;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/**
- * The lease of a writer. It ends with its ownership, or when the ownership continues as that of a reader.
- */
+/** The lease of a writer. It ends with its ownership, or when the ownership continues as that of a reader. */
 final class QueueWriteLease implements WriteLease {
 
     private final RecipeContext context;

@@ -2,11 +2,11 @@ package io.quorate.lock;
 
 import io.quorate.Entry;
 import io.quorate.Key;
+import io.quorate.lease.QueueView;
+import io.quorate.lock.QueueContended.Claimed;
 import io.quorate.recipe.OrderedTickets;
 import io.quorate.recipe.Projection;
 import io.quorate.recipe.RecipeKeys;
-import io.quorate.lock.QueueContended.Claimed;
-import io.quorate.lease.QueueView;
 import io.quorate.spi.WatchBatch;
 import java.util.Collections;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.quorate.lock;
 
-import io.quorate.lease.GrantRule;
 import io.quorate.lease.Contender;
+import io.quorate.lease.GrantRule;
 import io.quorate.spi.QueueEntry;
 import java.util.List;
 

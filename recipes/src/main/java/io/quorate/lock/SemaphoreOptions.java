@@ -59,15 +59,17 @@ public final class SemaphoreOptions {
         }
 
         /**
-         * Sets the number of permits until {@link DistributedSemaphore#setPermits} changes it; not negative, 1 by default. The first
-         * client that acquires stores it in the backend, and later values are ignored.
+         * Sets the number of permits until {@link DistributedSemaphore#setPermits} changes it; not negative, 1 by
+         * default. The first client that acquires stores it in the backend, and later values are ignored.
          */
         public Builder initialPermits(int value) {
             this.initialPermits = value;
             return this;
         }
 
-        /** Sets what a lease does while its session has no connection. By default it is held until its proven deadline. */
+        /**
+         * Sets what a lease does while its session has no connection. By default it is held until its proven deadline.
+         */
         public Builder suspensionPolicy(SuspensionPolicy value) {
             this.suspensionPolicy = value;
             return this;

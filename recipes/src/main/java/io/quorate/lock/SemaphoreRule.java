@@ -3,8 +3,8 @@ package io.quorate.lock;
 import io.quorate.Bytes;
 import io.quorate.Entry;
 import io.quorate.TooLargeException;
-import io.quorate.lease.GrantRule;
 import io.quorate.lease.Contender;
+import io.quorate.lease.GrantRule;
 import io.quorate.spi.QueueEntry;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,8 +14,9 @@ import java.util.OptionalInt;
 /**
  * Grants a ticket if its permits and those of all tickets ahead fit into the semaphore.
  *
- * <p>A ticket waits for the nearest tickets ahead that alone leave no room for it. Holders leave roughly in the order in which they came, so these are the
- * last to leave. The weight of a ticket is in its label, so that counting does not require their values.
+ * <p>A ticket waits for the nearest tickets ahead that alone leave no room for it. Holders leave roughly in the order
+ * in which they came, so these are the last to leave. The weight of a ticket is in its label, so that counting does not
+ * require their values.
  *
  * @param what the semaphore in words, for messages
  * @param weight how many permits are taken
@@ -29,8 +30,8 @@ record SemaphoreRule(String what, int weight) implements GrantRule {
     }
 
     /**
-     * Returns the weight that a label states. A label of any other form is that of a newer release: it counts as more than any
-     * semaphore has, so that no client enters beside it.
+     * Returns the weight that a label states. A label of any other form is that of a newer release: it counts as more
+     * than any semaphore has, so that no client enters beside it.
      */
     static int weight(String label) {
         try {

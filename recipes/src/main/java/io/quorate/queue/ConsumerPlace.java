@@ -1,14 +1,17 @@
 package io.quorate.queue;
 
 import io.quorate.Guard;
-import io.quorate.lease.Ownership;
 import io.quorate.lease.Lease.LossCause;
+import io.quorate.lease.Ownership;
 import io.quorate.spi.Session;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The place of this client among the consumers of a queue, on one session: a ticket, and the tasks that it has taken. Confined to the flow of the taker. */
+/**
+ * The place of this client among the consumers of a queue, on one session: a ticket, and the tasks that it has taken.
+ * Confined to the flow of the taker.
+ */
 final class ConsumerPlace {
 
     private final Ownership ownership;

@@ -1,5 +1,4 @@
 package io.quorate.queue;
-import io.quorate.recipe.Listeners;
 
 import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
@@ -15,13 +14,14 @@ import io.quorate.QuorateException;
 import io.quorate.SessionClosedException;
 import io.quorate.SessionExpiredException;
 import io.quorate.Subscription;
-import io.quorate.recipe.RecipeContext;
-import io.quorate.recipe.Failures;
-import io.quorate.lease.Ownership;
-import io.quorate.recipe.SerialExecutor;
-import io.quorate.lease.Lease;
-import io.quorate.spi.Session;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.lease.Lease;
+import io.quorate.lease.Ownership;
+import io.quorate.recipe.Failures;
+import io.quorate.recipe.Listeners;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.SerialExecutor;
+import io.quorate.spi.Session;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +32,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** A task that this client has taken. It is held as long as the client has its place among the consumers, and the task is neither done nor given back. */
+/**
+ * A task that this client has taken. It is held as long as the client has its place among the consumers, and the task
+ * is neither done nor given back.
+ */
 final class HeldTask implements TaskLease {
 
     private static final Logger log = EscapingLogger.of(HeldTask.class);
@@ -222,7 +225,10 @@ final class HeldTask implements TaskLease {
     }
 
     private CommitResult finish(List<Guard> guards, List<Op> changes) throws InterruptedException {
-        return context.awaitChange("the end of " + what(), "a consumer receives the task again if it did not happen", () -> finishing(guards, changes));
+        return context.awaitChange(
+                "the end of " + what(),
+                "a consumer receives the task again if it did not happen",
+                () -> finishing(guards, changes));
     }
 
     private CompletableFuture<CommitResult> finishing(List<Guard> guards, List<Op> changes) {
@@ -244,7 +250,9 @@ final class HeldTask implements TaskLease {
         });
     }
 
-    /** Returns the failure as the consumer should see it: whether it has lost the task, or its own result was refused. */
+    /**
+     * Returns the failure as the consumer should see it: whether it has lost the task, or its own result was refused.
+     */
     private QuorateException explained(QuorateException failure) {
         boolean lost = failure instanceof SessionExpiredException
                 || failure instanceof SessionClosedException
@@ -308,7 +316,10 @@ final class HeldTask implements TaskLease {
         return true;
     }
 
-    /** Stores the next version. Repeats that until the backend confirms it, because the task would otherwise stay with this client. */
+    /**
+     * Stores the next version. Repeats that until the backend confirms it, because the task would otherwise stay with
+     * this client.
+     */
     private void giveBack(StoredTask next) {
         Session session = place.session();
         session.commit(TaskStore.replacing(task, next).build()).whenComplete((done, failure) -> {

@@ -1,11 +1,11 @@
 package io.quorate.queue;
 
 import io.quorate.QuorateException;
-import io.quorate.recipe.RecipeContext;
+import io.quorate.internal.EscapingLogger;
 import io.quorate.recipe.PersistentWatch;
+import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
-import io.quorate.internal.EscapingLogger;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,7 +45,8 @@ final class OpenTasks implements PersistentWatch.Listener {
     void watch() {
         if (feed == null) {
             // The taken tasks are included: a consumer can join, take a task and disappear between two batches.
-            PersistentWatch next = new PersistentWatch(context, serialExecutor, store.keys().tasks(), Watch.Scope.SUBTREE, this);
+            PersistentWatch next =
+                    new PersistentWatch(context, serialExecutor, store.keys().tasks(), Watch.Scope.SUBTREE, this);
             feed = next;
             next.connect();
         }

@@ -46,7 +46,10 @@ final class StoredTaskQueue implements TaskQueue {
         requireNonNull(atMost, "atMost");
         context.ensureNotInEventLoop();
         try {
-            return Optional.of(context.await(atMost, () -> queues.take(store, options, Runnable::run), () -> new TimeoutExceededException("taking a task", atMost, "there was none")));
+            return Optional.of(context.await(
+                    atMost,
+                    () -> queues.take(store, options, Runnable::run),
+                    () -> new TimeoutExceededException("taking a task", atMost, "there was none")));
         } catch (TimeoutExceededException e) {
             return Optional.empty();
         }

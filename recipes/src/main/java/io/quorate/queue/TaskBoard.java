@@ -14,10 +14,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The tasks and the consumers of a queue as one client sees them, and the decision which tasks it should take. Used by one thread at a time.
+ * The tasks and the consumers of a queue as one client sees them, and the decision which tasks it should take. Used by
+ * one thread at a time.
  *
- * <p>Whether a task is free follows from the latest state alone, so it does not matter which states the watch has skipped. The delay of a failed
- * task runs on this client's clock, from the moment when it first saw the task.
+ * <p>Whether a task is free follows from the latest state alone, so it does not matter which states the watch has
+ * skipped. The delay of a failed task runs on this client's clock, from the moment when it first saw the task.
  *
  * <p>Every consumer takes the oldest free task whose delay is over. To avoid races, each task comes first to one
  * consumer. That consumer follows from the number of the task's slot and changes with each delivery, so that a broken
@@ -62,7 +63,10 @@ final class TaskBoard {
         }
     }
 
-    /** Adds a task. A delay that is already running does not start again with a new watch, or when another consumer stores its rest. */
+    /**
+     * Adds a task. A delay that is already running does not start again with a new watch, or when another consumer
+     * stores its rest.
+     */
     private void add(StoredTask task, Map<String, Seen> delayed, long nowNanos) {
         long nanos = task.delay().toNanos();
         Seen earlier = delayed.get(task.id());
@@ -77,12 +81,16 @@ final class TaskBoard {
         tasks.remove(task.key());
     }
 
-    /** Lets this client wait for its turn again, because it has lost a race or a consumer has left tasks to all others. */
+    /**
+     * Lets this client wait for its turn again, because it has lost a race or a consumer has left tasks to all others.
+     */
     void contended(long nowNanos) {
         contendedNanos = nowNanos;
     }
 
-    /** Returns the tasks that a consumer should take now, the oldest first. It never skips a task that could be taken. */
+    /**
+     * Returns the tasks that a consumer should take now, the oldest first. It never skips a task that could be taken.
+     */
     List<StoredTask> due(String consumer, long nowNanos) {
         int count = Math.max(1, tickets.size());
         int own = tickets.list().indexOf(consumer);
@@ -142,7 +150,10 @@ final class TaskBoard {
                         seen.task().consumer().filter(consumers::contains).isEmpty());
     }
 
-    /** Returns how long a consumer waits that is at some place in the turn. The places double with each step, so that the last one need not wait long. */
+    /**
+     * Returns how long a consumer waits that is at some place in the turn. The places double with each step, so that
+     * the last one need not wait long.
+     */
     private static long patienceNanos(int place) {
         return PATIENCE.toNanos() * (Integer.SIZE - Integer.numberOfLeadingZeros(place));
     }

@@ -13,8 +13,9 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A task that this consumer works on. While {@link #isHeld()} is true, no other consumer has it.
  *
- * <p>Finish a task with {@link #done()} or {@link #done(Commit)}. {@link #close()} gives back a task that is not done, so use try-with-resources: a body that
- * throws returns its task to the queue. That counts as a failure; {@link #release()} and closing the client do not.
+ * <p>Finish a task with {@link #done()} or {@link #done(Commit)}. {@link #close()} gives back a task that is not done,
+ * so use try-with-resources: a body that throws returns its task to the queue. That counts as a failure;
+ * {@link #release()} and closing the client do not.
  *
  * <p>The {@linkplain #token() token} is greater than that of every earlier consumer of the task.
  */
@@ -23,14 +24,18 @@ public interface TaskLease extends Lease, AutoCloseable {
     /** Returns the payload, exactly as it was put. */
     Bytes payload();
 
-    /** Returns how often consumers have received this task, this time included. If it is more than 1, an earlier consumer may have done part of the work. */
+    /**
+     * Returns how often consumers have received this task, this time included. If it is more than 1, an earlier
+     * consumer may have done part of the work.
+     */
     int deliveries();
 
     /**
      * Removes the task from the queue.
      *
      * @throws OwnershipLostException if this consumer has lost the task. Another consumer gets it, or has it already
-     * @throws OutcomeUnknownException if the backend did not confirm it in time. If the task was not removed, another consumer gets it
+     * @throws OutcomeUnknownException if the backend did not confirm it in time. If the task was not removed, another
+     *     consumer gets it
      * @throws InterruptedException if the thread is interrupted while it waits; the task may be removed
      */
     void done() throws InterruptedException;
@@ -39,26 +44,33 @@ public interface TaskLease extends Lease, AutoCloseable {
     CompletableFuture<Void> doneAsync();
 
     /**
-     * Stores the result of the task and removes the task, in one commit: both happen, or neither. So the result is stored exactly once, however often the
-     * task was delivered.
+     * Stores the result of the task and removes the task, in one commit: both happen, or neither. So the result is
+     * stored exactly once, however often the task was delivered.
      *
      * @param result the changes that store the result, with guards if it needs any
      * @throws OwnershipLostException if this consumer has lost the task; nothing was stored
-     * @throws CommitFailedException if a guard or change of the result failed; nothing was stored, and this consumer keeps the task
-     * @throws TooLargeException if the result exceeds a limit of the backend together with the removal, which takes up to 4 guards and operations
-     * @throws OutcomeUnknownException if the backend did not confirm it in time. Either both happened, or another consumer gets the task
+     * @throws CommitFailedException if a guard or change of the result failed; nothing was stored, and this consumer
+     *     keeps the task
+     * @throws TooLargeException if the result exceeds a limit of the backend together with the removal, which takes up
+     *     to 4 guards and operations
+     * @throws OutcomeUnknownException if the backend did not confirm it in time. Either both happened, or another
+     *     consumer gets the task
      * @throws InterruptedException if the thread is interrupted while it waits; both may have happened
      */
     CommitResult done(Commit result) throws InterruptedException;
 
-    /** Stores the result and removes the task as {@link #done(Commit)} does, without blocking. The future completes on the callback executor. */
+    /**
+     * Stores the result and removes the task as {@link #done(Commit)} does, without blocking. The future completes on
+     * the callback executor.
+     */
     CompletableFuture<CommitResult> doneAsync(Commit result);
 
     /**
      * Gives the task back as failed, if it is neither done nor lost. It is delivered again after its
      * {@linkplain TaskQueueOptions.Builder#retryDelay delay}, or set aside. Idempotent.
      *
-     * <p>The lease has ended when this returns. The future completes once the backend has confirmed it or the session has ended; it never fails.
+     * <p>The lease has ended when this returns. The future completes once the backend has confirmed it or the session
+     * has ended; it never fails.
      */
     CompletableFuture<Void> closeAsync();
 
@@ -67,8 +79,9 @@ public interface TaskLease extends Lease, AutoCloseable {
     void close();
 
     /**
-     * Gives the task back without a failure, for example because this consumer stops. Another consumer can have it at once, and this delivery does
-     * not count towards {@link TaskQueueOptions#maxDeliveries()}. Otherwise like {@link #closeAsync()}.
+     * Gives the task back without a failure, for example because this consumer stops. Another consumer can have it at
+     * once, and this delivery does not count towards {@link TaskQueueOptions#maxDeliveries()}. Otherwise like
+     * {@link #closeAsync()}.
      */
     CompletableFuture<Void> releaseAsync();
 

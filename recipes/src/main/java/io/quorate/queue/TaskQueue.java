@@ -16,17 +16,20 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A bounded queue of tasks. One consumer at a time works on a task, and a task stays in the queue until its consumer reports that it is done.
+ * A bounded queue of tasks. One consumer at a time works on a task, and a task stays in the queue until its consumer
+ * reports that it is done.
  *
  * <p><b>This is not a message queue</b>, see the {@linkplain io.quorate.queue package}.
  *
- * <p>If a consumer crashes, is cut off or gives a task back, another one gets the task. A task can therefore be worked on more than once. Only a result
- * that is committed together with the {@linkplain TaskLease#done(io.quorate.Commit) removal of the task} is stored exactly once.
+ * <p>If a consumer crashes, is cut off or gives a task back, another one gets the task. A task can therefore be worked
+ * on more than once. Only a result that is committed together with the {@linkplain TaskLease#done(io.quorate.Commit)
+ * removal of the task} is stored exactly once.
  *
- * <p>Consumers take the oldest task that is free. A task that has failed repeatedly waits for its {@linkplain TaskQueueOptions.Builder#retryDelay delay},
- * and younger tasks overtake it meanwhile.
+ * <p>Consumers take the oldest task that is free. A task that has failed repeatedly waits for its
+ * {@linkplain TaskQueueOptions.Builder#retryDelay delay}, and younger tasks overtake it meanwhile.
  *
- * <p>Safe for use by many threads. Blocking methods must not be called on an event loop and throw {@link IllegalStateException} there.
+ * <p>Safe for use by many threads. Blocking methods must not be called on an event loop and throw
+ * {@link IllegalStateException} there.
  */
 public interface TaskQueue {
 
@@ -45,13 +48,15 @@ public interface TaskQueue {
      * @param payload any bytes, at most {@value #MAX_PAYLOAD_BYTES}
      * @throws TooLargeException if the payload is larger; nothing was sent
      * @throws TaskQueueFullException if there is no room; the task was not added
-     * @throws OutcomeUnknownException if the task may be in the queue, once, because the backend did not confirm it in time
+     * @throws OutcomeUnknownException if the task may be in the queue, once, because the backend did not confirm it in
+     *     time
      * @throws InterruptedException if the thread is interrupted while it waits; the task may be in the queue
      */
     void put(Bytes payload) throws InterruptedException;
 
     /**
-     * Adds a task as {@link #put} does, without blocking. The future completes on the callback executor. Cancelling it does not remove the task.
+     * Adds a task as {@link #put} does, without blocking. The future completes on the callback executor. Cancelling it
+     * does not remove the task.
      *
      * <p>Two tasks can change places if the second one is put before the first future has completed.
      */
@@ -60,17 +65,21 @@ public interface TaskQueue {
     /**
      * Takes a task, and waits for one at most for the given time. Waiting costs the backend nothing.
      *
-     * @param atMost how long to wait, including the round trips to the backend. If it is shorter than those, the result is empty although there are tasks
+     * @param atMost how long to wait, including the round trips to the backend. If it is shorter than those, the result
+     *     is empty although there are tasks
      * @return the task, or empty if the time is over: there was none, or the backend did not answer
-     * @throws BackendUnavailableException if no session could be opened, or the backend takes no writes; no task was taken
+     * @throws BackendUnavailableException if no session could be opened, or the backend takes no writes; no task was
+     *     taken
      * @throws InterruptedException if the thread is interrupted while it waits; no task was taken
      */
     Optional<TaskLease> take(Duration atMost) throws InterruptedException;
 
     /**
-     * Takes a task without blocking, and waits for one as long as it takes. The future completes on the callback executor.
+     * Takes a task without blocking, and waits for one as long as it takes. The future completes on the callback
+     * executor.
      *
-     * <p>To give up, cancel this future, or complete it in another way, such as {@code orTimeout}. A task that arrives later goes back to the queue.
+     * <p>To give up, cancel this future, or complete it in another way, such as {@code orTimeout}. A task that arrives
+     * later goes back to the queue.
      */
     CompletableFuture<TaskLease> takeAsync();
 

@@ -28,7 +28,9 @@ public final class TaskQueueFullException extends QuorateException {
         this.setAside = setAside;
     }
 
-    /** Returns how many of the tasks were set aside. They keep their room until they are deleted, or put back and done. */
+    /**
+     * Returns how many of the tasks were set aside. They keep their room until they are deleted, or put back and done.
+     */
     public int setAside() {
         return setAside;
     }

@@ -6,7 +6,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * How a client uses a queue. The capacity and the number of deliveries apply to the tasks that it puts, the other options to the tasks that it takes.
+ * How a client uses a queue. The capacity and the number of deliveries apply to the tasks that it puts, the other
+ * options to the tasks that it takes.
  *
  * <p>Immutable; made by a {@linkplain #builder builder}.
  */
@@ -113,8 +114,8 @@ public final class TaskQueueOptions {
         }
 
         /**
-         * Sets how many tasks the queue can have; 1 to {@value TaskQueue#MAX_TASKS}, which is the default. Use the same number in all clients that put
-         * tasks.
+         * Sets how many tasks the queue can have; 1 to {@value TaskQueue#MAX_TASKS}, which is the default. Use the same
+         * number in all clients that put tasks.
          */
         public Builder capacity(int value) {
             this.capacity = value;
@@ -122,8 +123,9 @@ public final class TaskQueueOptions {
         }
 
         /**
-         * Sets after how many failed deliveries a task is set aside; 1 to 1,000, {@value TaskQueueOptions#DEFAULT_MAX_DELIVERIES} by default. It holds for
-         * the tasks that are put with these options. With the default delays, a task that always fails is set aside after 12 minutes.
+         * Sets after how many failed deliveries a task is set aside; 1 to 1,000,
+         * {@value TaskQueueOptions#DEFAULT_MAX_DELIVERIES} by default. It holds for the tasks that are put with these
+         * options. With the default delays, a task that always fails is set aside after 12 minutes.
          */
         public Builder maxDeliveries(int value) {
             this.maxDeliveries = value;
@@ -131,8 +133,9 @@ public final class TaskQueueOptions {
         }
 
         /**
-         * Sets how long a task waits that this client gives back as failed. After its first failure, a task is delivered again at once. After the
-         * second one it waits for the first delay, which then doubles with each failure. The delay applies to all consumers.
+         * Sets how long a task waits that this client gives back as failed. After its first failure, a task is
+         * delivered again at once. After the second one it waits for the first delay, which then doubles with each
+         * failure. The delay applies to all consumers.
          *
          * @param first 0 to 1 day, in whole milliseconds; 1 second by default. With 0, a task never waits
          * @param longest the first delay to 1 day; 30 seconds by default
@@ -144,8 +147,9 @@ public final class TaskQueueOptions {
         }
 
         /**
-         * Sets how long this client may keep a task; 1 millisecond to 365 days, no limit by default. After that the lease is lost with the cause
-         * {@code DEADLINE_PASSED}, and the delivery has failed. The thread that works on the task is not interrupted.
+         * Sets how long this client may keep a task; 1 millisecond to 365 days, no limit by default. After that the
+         * lease is lost with the cause {@code DEADLINE_PASSED}, and the delivery has failed. The thread that works on
+         * the task is not interrupted.
          */
         public Builder processingTimeout(Duration value) {
             this.processingTimeout = Optional.of(requireNonNull(value, "value"));

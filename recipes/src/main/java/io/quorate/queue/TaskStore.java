@@ -1,5 +1,4 @@
 package io.quorate.queue;
-import io.quorate.recipe.RecipeKeys;
 
 import static io.quorate.internal.Printable.printable;
 
@@ -13,10 +12,11 @@ import io.quorate.Guard;
 import io.quorate.Key;
 import io.quorate.Op;
 import io.quorate.TooLargeException;
-import io.quorate.recipe.Backoff;
-import io.quorate.recipe.RecipeContext;
-import io.quorate.recipe.Failures;
 import io.quorate.lease.TicketNote;
+import io.quorate.recipe.Backoff;
+import io.quorate.recipe.Failures;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.RecipeKeys;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
@@ -39,7 +39,10 @@ import java.util.stream.IntStream;
 /** Changes and reads the entries of one queue. Safe for use by many threads. */
 final class TaskStore {
 
-    /** The largest payload that is part of the task's entry, which every waiting consumer reads and every change writes again. */
+    /**
+     * The largest payload that is part of the task's entry, which every waiting consumer reads and every change writes
+     * again.
+     */
     static final int MAX_BYTES_HERE = 1024;
 
     /** The number of slots that are tried before all of them are listed. */
@@ -149,7 +152,10 @@ final class TaskStore {
                     });
         }
 
-        /** Uses a slot without a task, which remains if an operator has deleted the task. Without one, the queue is full. */
+        /**
+         * Uses a slot without a task, which remains if an operator has deleted the task. Without one, the queue is
+         * full.
+         */
         private CompletableFuture<Void> reclaim(long number, Map<Key, Entry> taken) {
             return session.snapshot(keys.tasks()).thenCompose(snapshot -> {
                 Tasks tasks = new Tasks(snapshot);
@@ -214,7 +220,9 @@ final class TaskStore {
     /** Removes the keys of the queue if it has neither tasks nor consumers. The future never fails. */
     CompletableFuture<Void> removeIfEmpty() {
         Session session = context.openSession();
-        return session == null ? CompletableFuture.completedFuture(null) : RecipeKeys.removeEmpty(session, keys.parents());
+        return session == null
+                ? CompletableFuture.completedFuture(null)
+                : RecipeKeys.removeEmpty(session, keys.parents());
     }
 
     /** Returns a commit that replaces a version of a task by the next one, if it is still the present version. */
@@ -278,20 +286,16 @@ final class TaskStore {
     private CompletableFuture<Boolean> change(TaskQueue.Task seen, Change change) {
         Key key = seen.key();
         return context.call(session -> session.get(key, Read.SYNCED).thenCompose(entry -> {
-                    Optional<StoredTask> task = entry.flatMap(StoredTask::read);
-                    if (task.isEmpty() || !key.startsWith(keys.tasks())) {
-                        return CompletableFuture.completedFuture(false);
-                    }
-                    return change.begin(session, task.get())
-                            .thenApply(done -> true)
-                            .exceptionallyCompose(failure -> {
-                                boolean changed = Failures.of(failure) instanceof CommitFailedException refused
-                                        && refused.key().equals(key);
-                                return changed
-                                        ? CompletableFuture.completedFuture(false)
-                                        : CompletableFuture.failedFuture(failure);
-                            });
-                }));
+            Optional<StoredTask> task = entry.flatMap(StoredTask::read);
+            if (task.isEmpty() || !key.startsWith(keys.tasks())) {
+                return CompletableFuture.completedFuture(false);
+            }
+            return change.begin(session, task.get()).thenApply(done -> true).exceptionallyCompose(failure -> {
+                boolean changed = Failures.of(failure) instanceof CommitFailedException refused
+                        && refused.key().equals(key);
+                return changed ? CompletableFuture.completedFuture(false) : CompletableFuture.failedFuture(failure);
+            });
+        }));
     }
 
     // ---- reading

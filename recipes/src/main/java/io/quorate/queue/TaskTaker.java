@@ -8,20 +8,20 @@ import io.quorate.OutcomeUnknownException;
 import io.quorate.QuorateException;
 import io.quorate.SessionClosedException;
 import io.quorate.Subscription;
+import io.quorate.internal.EscapingLogger;
 import io.quorate.lease.Acquisition;
-import io.quorate.recipe.CallbackExecutor;
 import io.quorate.lease.Claim;
-import io.quorate.recipe.RecipeContext;
-import io.quorate.recipe.Failures;
 import io.quorate.lease.GrantRule;
-import io.quorate.recipe.Timer;
-import io.quorate.recipe.SerialExecutor;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.Lease.SuspensionPolicy;
+import io.quorate.recipe.CallbackExecutor;
+import io.quorate.recipe.Failures;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.SerialExecutor;
+import io.quorate.recipe.Timer;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
-import io.quorate.internal.EscapingLogger;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -38,9 +38,10 @@ import org.slf4j.Logger;
 /**
  * Takes tasks from one queue for all callers of one client.
  *
- * <p>The client has one place among the consumers, a ticket, which it keeps as long as it takes or holds tasks. It watches the queue while a caller waits. If
- * it is the only consumer and knows several tasks, it stops watching and takes them one after another, so that each costs one request. That keeps
- * the order: a consumer that joins takes the first of these tasks, and this client then fails to take it and reads the queue again.
+ * <p>The client has one place among the consumers, a ticket, which it keeps as long as it takes or holds tasks. It
+ * watches the queue while a caller waits. If it is the only consumer and knows several tasks, it stops watching and
+ * takes them one after another, so that each costs one request. That keeps the order: a consumer that joins takes the
+ * first of these tasks, and this client then fails to take it and reads the queue again.
  *
  * <p>Confined to its flow, except for {@link #take}.
  */
@@ -133,7 +134,10 @@ final class TaskTaker {
             this.completion = completion;
         }
 
-        /** Hands a task over, or gives it back: the executor may refuse it, or drop it, and the caller may have given up. */
+        /**
+         * Hands a task over, or gives it back: the executor may refuse it, or drop it, and the caller may have given
+         * up.
+         */
         void deliver(HeldTask task) {
             offered = task;
             if (result.isDone()) {
@@ -309,8 +313,8 @@ final class TaskTaker {
     }
 
     /**
-     * Gives back all tasks without a failure and leaves, because the client closes. The future completes early if the backend does not answer. The
-     * tasks then return with the end of the session, as after a crash.
+     * Gives back all tasks without a failure and leaves, because the client closes. The future completes early if the
+     * backend does not answer. The tasks then return with the end of the session, as after a crash.
      */
     private CompletableFuture<Void> shutDown() {
         CompletableFuture<Void> over = new CompletableFuture<>();
@@ -450,7 +454,10 @@ final class TaskTaker {
                         .thenApply(found -> found.flatMap(Entry::optionalValue));
     }
 
-    /** Gives back a task whose payload the backend did not send. The task is not at fault, so this delivery does not count. */
+    /**
+     * Gives back a task whose payload the backend did not send. The task is not at fault, so this delivery does not
+     * count.
+     */
     private void unread(ConsumerPlace by, StoredTask task, Request request, QuorateException cause) {
         HeldTask held = held(by, task, 0, Bytes.EMPTY, request);
         by.add(held);
@@ -479,7 +486,10 @@ final class TaskTaker {
         }
     }
 
-    /** The board may have been out of date when the task was chosen. A commit completes after all earlier batches, so it is not now. */
+    /**
+     * The board may have been out of date when the task was chosen. A commit completes after all earlier batches, so it
+     * is not now.
+     */
     private boolean hasOvertaken(ConsumerPlace by, StoredTask task) {
         return board.hasFreeTaskBefore(task)
                 || returning(by).anyMatch(other -> StoredTask.OLDEST_FIRST.compare(other, task) < 0);

@@ -1,28 +1,30 @@
 package io.quorate.recipe;
+
 import static java.util.Objects.requireNonNull;
-import io.quorate.Watcher;
-import io.quorate.spi.WatchBatch;
-import io.quorate.spi.Watch;
-import io.quorate.TimeoutExceededException;
-import io.quorate.Subscription;
-import java.util.Set;
-import io.quorate.spi.SessionState;
-import io.quorate.spi.Session;
+
+import io.quorate.BackendUnavailableException;
+import io.quorate.Key;
 import io.quorate.QuorateException;
-import java.util.function.Predicate;
+import io.quorate.Subscription;
+import io.quorate.TimeoutExceededException;
+import io.quorate.Watcher;
+import io.quorate.internal.EscapingLogger;
+import io.quorate.spi.Session;
+import io.quorate.spi.SessionState;
+import io.quorate.spi.Watch;
+import io.quorate.spi.WatchBatch;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import io.quorate.Key;
-import io.quorate.internal.EscapingLogger;
-import java.time.Duration;
-import java.util.function.Consumer;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CompletableFuture;
-import io.quorate.BackendUnavailableException;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * Keeps the state of a subtree up to date, from session to session. {@link RecipeContext#watch} creates one; extend
@@ -122,7 +124,8 @@ public class CachingWatcher<T> extends Recipe implements Watcher<T> {
         T state = listeners.state();
         if (state == null) {
             throw new BackendUnavailableException(
-                    this + " has read nothing yet: " + whyNotYet() + "; await the first state at the start", lastFailure);
+                    this + " has read nothing yet: " + whyNotYet() + "; await the first state at the start",
+                    lastFailure);
         }
         return state;
     }
@@ -144,7 +147,11 @@ public class CachingWatcher<T> extends Recipe implements Watcher<T> {
                 }
                 ensureOpen();
                 Duration left = atMost.minusNanos(context().ticker().nanos() - begun);
-                context().await(left, () -> change, () -> new TimeoutExceededException("waiting for " + this, atMost, whyNotYet()));
+                context()
+                        .await(
+                                left,
+                                () -> change,
+                                () -> new TimeoutExceededException("waiting for " + this, atMost, whyNotYet()));
             } finally {
                 blocked.remove(change);
             }
@@ -200,7 +207,9 @@ public class CachingWatcher<T> extends Recipe implements Watcher<T> {
     public Duration age() {
         Long since = outdatedSince;
         // Never zero, which would say that the state is up to date.
-        return since == null ? Duration.ZERO : Duration.ofNanos(Math.max(1, context().ticker().nanos() - since));
+        return since == null
+                ? Duration.ZERO
+                : Duration.ofNanos(Math.max(1, context().ticker().nanos() - since));
     }
 
     private void publish(T state) {

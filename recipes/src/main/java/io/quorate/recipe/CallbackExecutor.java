@@ -1,10 +1,11 @@
 package io.quorate.recipe;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.Executor;
-import io.quorate.internal.EscapingLogger;
-import java.util.function.Consumer;
+
 import io.quorate.BackendUnavailableException;
+import io.quorate.internal.EscapingLogger;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /**
  * Runs the user's callbacks, on the client's own threads or on the user's executor. Safe for use by many threads.
@@ -40,7 +41,8 @@ public interface CallbackExecutor extends Executor {
         try {
             executor.execute(once);
         } catch (Throwable e) {
-            EscapingLogger.of(CallbackExecutor.class).debug("The callback executor refused a completion, which runs in the call", e);
+            EscapingLogger.of(CallbackExecutor.class)
+                    .debug("The callback executor refused a completion, which runs in the call", e);
             once.run();
         }
     }
@@ -72,5 +74,4 @@ public interface CallbackExecutor extends Executor {
             }
         }
     }
-
 }

@@ -1,18 +1,18 @@
 package io.quorate.recipe;
-import io.quorate.Subscription;
-import io.quorate.SessionClosedException;
-import java.util.concurrent.RejectedExecutionException;
-import java.time.Duration;
-import io.quorate.BackendUnavailableException;
 
+import io.quorate.BackendUnavailableException;
 import io.quorate.Commit;
 import io.quorate.CommitFailedException.Reason;
 import io.quorate.CommitResult;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.QuorateException;
+import io.quorate.SessionClosedException;
+import io.quorate.Subscription;
 import io.quorate.spi.Session;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -31,8 +31,8 @@ public final class Failures {
     }
 
     /**
-     * Returns whether a commit did not happen because the entry that it changes or creates is no longer as its sender had read it. The sender should
-     * read it and decide again.
+     * Returns whether a commit did not happen because the entry that it changes or creates is no longer as its sender
+     * had read it. The sender should read it and decide again.
      */
     public static boolean isOutdated(@Nullable Throwable failure) {
         return Reason.UNEXPECTED_REVISION.isReasonOf(failure)
@@ -40,14 +40,17 @@ public final class Failures {
                 || Reason.KEY_EXISTS.isReasonOf(failure);
     }
 
-    /** Returns a handler for failures of a commit, which takes another step if the commit {@linkplain #isOutdated was outdated}. */
+    /**
+     * Returns a handler for failures of a commit, which takes another step if the commit {@linkplain #isOutdated was
+     * outdated}.
+     */
     public static <T> Function<Throwable, CompletableFuture<T>> ifOutdated(Supplier<CompletableFuture<T>> next) {
         return failure -> isOutdated(cause(failure)) ? next.get() : CompletableFuture.failedFuture(failure);
     }
 
     /**
-     * Sends a commit from a callback, where an exception would reach no caller. If the session refuses the commit at once, for example because
-     * a value is too large, the future fails.
+     * Sends a commit from a callback, where an exception would reach no caller. If the session refuses the commit at
+     * once, for example because a value is too large, the future fails.
      */
     public static CompletableFuture<CommitResult> commit(Session session, Commit commit) {
         try {
@@ -86,8 +89,9 @@ public final class Failures {
     }
 
     /**
-     * Repeats a request for as long as it fails with {@link BackendUnavailableException}. Use it for a request whose failure no caller would see,
-     * such as a clean-up. The result is that of the last attempt, at the latest when the session ends.
+     * Repeats a request for as long as it fails with {@link BackendUnavailableException}. Use it for a request whose
+     * failure no caller would see, such as a clean-up. The result is that of the last attempt, at the latest when the
+     * session ends.
      */
     public static <T extends @Nullable Object> CompletableFuture<T> retryUntilServed(
             Session session, Supplier<CompletableFuture<T>> request) {

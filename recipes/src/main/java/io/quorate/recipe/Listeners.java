@@ -1,15 +1,17 @@
 package io.quorate.recipe;
+
 import static java.util.Objects.requireNonNull;
+
 import io.quorate.Subscription;
+import io.quorate.internal.EscapingLogger;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import java.util.List;
-import java.util.concurrent.Executor;
-import io.quorate.internal.EscapingLogger;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The user's listeners for one kind of event or state. Safe for use by many threads.
@@ -18,8 +20,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * other listeners still run. Once its subscription is closed, it is not called again, even for an event that was
  * already waiting.
  *
- * <p>Use one list either for events, with {@link #notify(Object)}, or for a state, with {@link #setState} or {@link
- * #complete}.
+ * <p>Use one list either for events, with {@link #notify(Object)}, or for a state, with {@link #setState} or
+ * {@link #complete}.
  *
  * @param <E> the event or state; immutable
  */
@@ -56,8 +58,8 @@ public final class Listeners<E> {
     }
 
     /**
-     * Adds a listener that receives one event of its own first. To keep the order, call this method under the same
-     * lock or on the same serial executor as {@link #notify(Object)}.
+     * Adds a listener that receives one event of its own first. To keep the order, call this method under the same lock
+     * or on the same serial executor as {@link #notify(Object)}.
      */
     public Subscription add(Consumer<? super E> listener, E first) {
         Registration registration = new Registration(listener);

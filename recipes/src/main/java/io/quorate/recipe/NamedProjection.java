@@ -14,7 +14,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * Computes the states of all recipes of one kind, by their names. Leaves out a recipe whose state is the {@linkplain Projection#empty() empty} one.
+ * Computes the states of all recipes of one kind, by their names. Leaves out a recipe whose state is the
+ * {@linkplain Projection#empty() empty} one.
  *
  * @param <T> the state of one recipe; immutable
  */

@@ -13,7 +13,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The tickets of one queue, first come first, as the batches of a watch on its subtree show them. Used by one thread at a time.
+ * The tickets of one queue, first come first, as the batches of a watch on its subtree show them. Used by one thread at
+ * a time.
  *
  * @param <T> what a ticket is read as
  */
@@ -25,7 +26,10 @@ public final class OrderedTickets<T> {
     /** The revisions at which the tickets were created. No two tickets of a queue share one. */
     private final Map<Key, Long> created = new HashMap<>();
 
-    /** The same revisions, in order, and beside each its ticket. Lists, because they are copied far more often than changed. */
+    /**
+     * The same revisions, in order, and beside each its ticket. Lists, because they are copied far more often than
+     * changed.
+     */
     private final List<Long> revisions = new ArrayList<>();
 
     private final List<T> tickets = new ArrayList<>();

@@ -1,19 +1,18 @@
 package io.quorate.recipe;
-import java.time.Duration;
 
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.CommitFailedException;
 import io.quorate.Key;
 import io.quorate.QuorateException;
-import io.quorate.SessionExpiredException;
 import io.quorate.Subscription;
+import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.Session;
 import io.quorate.spi.Ticket;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
 import io.quorate.spi.WatchListener;
-import io.quorate.internal.EscapingLogger;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -23,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Keeps one ticket in a queue: if the ticket is lost, because its session has expired or an operator deleted it, another one
- * takes its place.
+ * Keeps one ticket in a queue: if the ticket is lost, because its session has expired or an operator deleted it,
+ * another one takes its place.
  *
  * <p>Confined to an executor that runs its tasks one at a time, but for {@link #ticket()} and {@link #lastFailure()}.
  */
@@ -69,7 +68,13 @@ public final class PersistentTicket {
      * @param onJoined called on the serial executor for each ticket, when {@link #ticket()} returns it
      */
     public PersistentTicket(
-            RecipeContext context, Executor serialExecutor, String what, Key queue, String label, Bytes value, Runnable onJoined) {
+            RecipeContext context,
+            Executor serialExecutor,
+            String what,
+            Key queue,
+            String label,
+            Bytes value,
+            Runnable onJoined) {
         this.serialExecutor = serialExecutor;
         this.what = what;
         this.queue = queue;
@@ -236,7 +241,8 @@ public final class PersistentTicket {
     }
 
     /**
-     * Gives the ticket back and asks for no other. The future completes when it is gone or its session has ended; it never fails.
+     * Gives the ticket back and asks for no other. The future completes when it is gone or its session has ended; it
+     * never fails.
      */
     public CompletableFuture<Void> close() {
         if (!ended) {

@@ -2,7 +2,6 @@ package io.quorate.recipe;
 
 import io.quorate.Key;
 import io.quorate.QuorateException;
-import io.quorate.SessionClosedException;
 import io.quorate.Subscription;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;

@@ -1,10 +1,10 @@
 package io.quorate.recipe;
-import java.util.function.Function;
-import java.util.SortedMap;
-import io.quorate.Key;
-import io.quorate.Entry;
 
+import io.quorate.Entry;
+import io.quorate.Key;
 import io.quorate.spi.WatchBatch;
+import java.util.SortedMap;
+import java.util.function.Function;
 
 /**
  * Computes a watcher's state from the batches of a watch. Used by one thread at a time.
@@ -16,7 +16,10 @@ public interface Projection<T> {
     /** Returns the state of a place where nothing has ever been. */
     T empty();
 
-    /** Applies a batch and returns the state at its revision, or the same object as before if the batch changes nothing in it. */
+    /**
+     * Applies a batch and returns the state at its revision, or the same object as before if the batch changes nothing
+     * in it.
+     */
     T apply(WatchBatch batch);
 
     /**

@@ -1,17 +1,19 @@
 package io.quorate.recipe;
+
 import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
-import io.quorate.Subscription;
-import io.quorate.SessionClosedException;
+
 import io.quorate.QuorateException;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
-import java.util.List;
-import java.util.concurrent.Executor;
-import java.util.function.Consumer;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
+import io.quorate.SessionClosedException;
+import io.quorate.Subscription;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The life cycle of a recipe that works in the background: it starts once, closes once, and closes with its client.
@@ -66,8 +68,8 @@ public abstract class Recipe implements RecipeHandle {
     protected abstract CompletableFuture<?> onClose();
 
     /**
-     * Returns what {@link #close()} and a closing client wait for. The serial executor calls it after {@link
-     * #onClose()}. Override it if the recipe runs tasks of the user; by default there is nothing to wait for.
+     * Returns what {@link #close()} and a closing client wait for. The serial executor calls it after
+     * {@link #onClose()}. Override it if the recipe runs tasks of the user; by default there is nothing to wait for.
      *
      * @return must complete even while the backend is down
      */

@@ -1,26 +1,26 @@
 package io.quorate.recipe;
-import io.quorate.Watcher;
-import io.quorate.TimeoutExceededException;
-import io.quorate.spi.Ticker;
-import java.util.function.Supplier;
-import io.quorate.Subscription;
-import java.util.SortedMap;
-import io.quorate.SessionClosedException;
-import io.quorate.spi.Session;
-import io.quorate.spi.Read;
-import io.quorate.QuorateListener;
-import io.quorate.OutcomeUnknownException;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
-import io.quorate.Key;
-import io.quorate.InvalidKeyException;
-import java.util.function.Function;
-import java.util.concurrent.Executor;
+
 import io.quorate.Entry;
+import io.quorate.InvalidKeyException;
+import io.quorate.Key;
+import io.quorate.OutcomeUnknownException;
+import io.quorate.QuorateListener;
+import io.quorate.SessionClosedException;
+import io.quorate.Subscription;
+import io.quorate.TimeoutExceededException;
+import io.quorate.Watcher;
+import io.quorate.spi.Read;
+import io.quorate.spi.Session;
+import io.quorate.spi.Ticker;
 import java.time.Duration;
-import java.util.function.Consumer;
-import java.util.concurrent.CompletableFuture;
 import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The services of one client for its recipes: sessions, threads, time, events and closing. Safe for use by many
@@ -49,8 +49,8 @@ public interface RecipeContext extends RecipeHost {
     Duration operationTimeout();
 
     /**
-     * Returns the key of a recipe that is a queue: {@code /locks/orders} for the lock {@code orders}. See {@link
-     * RecipeKeys} for the form.
+     * Returns the key of a recipe that is a queue: {@code /locks/orders} for the lock {@code orders}. See
+     * {@link RecipeKeys} for the form.
      *
      * @param root the key above all names of this kind of recipe
      * @throws InvalidKeyException if the name breaks the grammar of keys, or leaves no room for tickets
@@ -130,15 +130,16 @@ public interface RecipeContext extends RecipeHost {
             throws InterruptedException;
 
     /**
-     * Waits for an operation that changes nothing, at most for the operation timeout. Otherwise like {@link
-     * #await(Duration, Supplier, Supplier)}.
+     * Waits for an operation that changes nothing, at most for the operation timeout. Otherwise like
+     * {@link #await(Duration, Supplier, Supplier)}.
      *
      * @param what the operation as the subject of a sentence, such as {@code reading the queue}
      * @throws TimeoutExceededException if the time is over
      */
     default <T> T await(String what, Supplier<CompletableFuture<T>> operation) throws InterruptedException {
         Duration timeout = operationTimeout();
-        return await(timeout, operation, () -> new TimeoutExceededException(what, timeout, "the backend did not answer"));
+        return await(
+                timeout, operation, () -> new TimeoutExceededException(what, timeout, "the backend did not answer"));
     }
 
     /**
@@ -150,9 +151,12 @@ public interface RecipeContext extends RecipeHost {
      */
     default <T> T awaitChange(String what, String advice, Duration timeout, Supplier<CompletableFuture<T>> change)
             throws InterruptedException {
-        return await(timeout, change, () -> new OutcomeUnknownException(
-                what + " was not confirmed within " + timeout + " and may have happened; " + advice,
-                new TimeoutExceededException(what, timeout, "the backend did not answer")));
+        return await(
+                timeout,
+                change,
+                () -> new OutcomeUnknownException(
+                        what + " was not confirmed within " + timeout + " and may have happened; " + advice,
+                        new TimeoutExceededException(what, timeout, "the backend did not answer")));
     }
 
     /** Waits for the confirmation of a change, at most for the operation timeout. */
@@ -190,13 +194,14 @@ public interface RecipeContext extends RecipeHost {
      */
     default <T extends @Nullable Object> CompletableFuture<T> onCallbackExecutor(CompletableFuture<T> future) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        var unused = future.whenComplete((value, failure) -> CallbackExecutor.complete(callbackExecutor()::executeNow, () -> {
-            if (failure == null) {
-                result.complete(value);
-            } else {
-                result.completeExceptionally(Failures.cause(failure));
-            }
-        }));
+        var unused = future.whenComplete((value, failure) ->
+                CallbackExecutor.complete(callbackExecutor()::executeNow, () -> {
+                    if (failure == null) {
+                        result.complete(value);
+                    } else {
+                        result.completeExceptionally(Failures.cause(failure));
+                    }
+                }));
         return result;
     }
 
@@ -240,8 +245,8 @@ public interface RecipeContext extends RecipeHost {
     /**
      * Refuses to begin something that would outlive the client.
      *
-     * @throws SessionClosedException if the client has begun to close. In a context {@linkplain #forParts() for
-     *     parts}, only once it {@linkplain #isClosed() is closed}
+     * @throws SessionClosedException if the client has begun to close. In a context {@linkplain #forParts() for parts},
+     *     only once it {@linkplain #isClosed() is closed}
      */
     void ensureOpen();
 
@@ -265,8 +270,8 @@ public interface RecipeContext extends RecipeHost {
 
     /**
      * Registers an action for the last step of closing. The session's event loop runs it, and then closes the session
-     * in the same task. Leases end here, before the backend can grant them to another client. The registration lasts
-     * as long as the client.
+     * in the same task. Leases end here, before the backend can grant them to another client. The registration lasts as
+     * long as the client.
      */
     void beforeSessionCloses(Consumer<Session> action);
 }

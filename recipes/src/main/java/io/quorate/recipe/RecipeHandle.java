@@ -1,4 +1,5 @@
 package io.quorate.recipe;
+
 import io.quorate.SessionClosedException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -6,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A recipe that works in the background until it or its client is closed, such as an election or a membership.
  *
- * <p>A method that begins work throws {@link SessionClosedException} once the client is closed, and {@link
- * IllegalStateException} if only this handle is. Safe for use by many threads.
+ * <p>A method that begins work throws {@link SessionClosedException} once the client is closed, and
+ * {@link IllegalStateException} if only this handle is. Safe for use by many threads.
  */
 public interface RecipeHandle extends AutoCloseable {
 

@@ -1,25 +1,25 @@
 package io.quorate.recipe;
-import io.quorate.spi.Session;
-import java.util.concurrent.CompletableFuture;
-import io.quorate.Commit;
-import java.util.ArrayList;
-import java.util.stream.Stream;
-import io.quorate.CommitFailedException.Reason;
 
+import io.quorate.Commit;
+import io.quorate.CommitFailedException.Reason;
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;
+import io.quorate.spi.Session;
 import io.quorate.spi.TicketName;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Turns the name of a lock, a configuration or any other recipe into a key.
  *
- * <p>Names often come from user input. The keys of two names never lie below each other, so that no name reaches into the
- * queue or the entries of another one: every segment but the last ends with {@code ~}, and no last segment does. The lock
- * {@code orders/42} is the queue {@code /locks/orders~/42}. A {@code ~} in a name is written {@code ~0}, and {@code ~1} marks a
- * segment that would otherwise read as a ticket.
+ * <p>Names often come from user input. The keys of two names never lie below each other, so that no name reaches into
+ * the queue or the entries of another one: every segment but the last ends with {@code ~}, and no last segment does.
+ * The lock {@code orders/42} is the queue {@code /locks/orders~/42}. A {@code ~} in a name is written {@code ~0}, and
+ * {@code ~1} marks a segment that would otherwise read as a ticket.
  */
 public final class RecipeKeys {
 
@@ -78,8 +78,8 @@ public final class RecipeKeys {
     /**
      * Deletes keys one by one, and stops at the first one that has children. The future never fails.
      *
-     * @param keys keys without a value, children before their parents. The last one is the key of the recipe's name; the keys
-     *     {@linkplain #removeEmptyAbove above it} follow
+     * @param keys keys without a value, children before their parents. The last one is the key of the recipe's name;
+     *     the keys {@linkplain #removeEmptyAbove above it} follow
      */
     public static CompletableFuture<Void> removeEmpty(Session session, List<Key> keys) {
         List<Key> all = new ArrayList<>(keys);

@@ -1,8 +1,8 @@
 package io.quorate.recipe;
 
 /**
- * Where a recipe that works in the background stands. {@link RecipeHandle#lastFailure()} says why it is not {@link
- * #ACTIVE}.
+ * Where a recipe that works in the background stands. {@link RecipeHandle#lastFailure()} says why it is not
+ * {@link #ACTIVE}.
  */
 public enum RecipeState {
     /** Built, but not started. */

@@ -11,8 +11,9 @@ import org.slf4j.Logger;
 /**
  * Runs the callbacks of one handle on an executor, one at a time and in order.
  *
- * <p>A callback that throws is logged with the name of the handle and does not keep the next one from running. If the executor refuses to run
- * them, the callbacks wait and run with the next one. The caller that hands a callback over never sees a failure of the user's code.
+ * <p>A callback that throws is logged with the name of the handle and does not keep the next one from running. If the
+ * executor refuses to run them, the callbacks wait and run with the next one. The caller that hands a callback over
+ * never sees a failure of the user's code.
  */
 public final class SerialExecutor implements Executor {
 

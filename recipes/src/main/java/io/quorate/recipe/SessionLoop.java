@@ -1,13 +1,14 @@
 package io.quorate.recipe;
-import io.quorate.SessionExpiredException;
-import io.quorate.SessionClosedException;
-import io.quorate.spi.Session;
+
 import io.quorate.QuorateException;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.Executor;
+import io.quorate.SessionClosedException;
+import io.quorate.SessionExpiredException;
+import io.quorate.spi.Session;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gets a session for some work, and another one whenever that work fails. After an expiry it continues at once, and
@@ -52,18 +53,19 @@ public final class SessionLoop {
             return;
         }
         timer.cancel();
-        var unused = context.session().whenComplete((session, failure) -> executor.execute(() -> {
-            if (isClosed) {
-                return;
-            }
-            if (session != null) {
-                use(session);
-            } else {
-                QuorateException cause = Failures.of(failure);
-                isClosed = cause instanceof SessionClosedException;
-                pause(cause);
-            }
-        }));
+        var unused = context.session()
+                .whenComplete((session, failure) -> executor.execute(() -> {
+                    if (isClosed) {
+                        return;
+                    }
+                    if (session != null) {
+                        use(session);
+                    } else {
+                        QuorateException cause = Failures.of(failure);
+                        isClosed = cause instanceof SessionClosedException;
+                        pause(cause);
+                    }
+                }));
     }
 
     private void use(Session session) {
@@ -76,7 +78,8 @@ public final class SessionLoop {
 
     /** Reports that the work has failed. The loop begins it again. */
     public void retry(QuorateException cause) {
-        if (cause instanceof SessionExpiredException || (context.isClosed() && cause instanceof SessionClosedException)) {
+        if (cause instanceof SessionExpiredException
+                || (context.isClosed() && cause instanceof SessionClosedException)) {
             connect();
         } else if (!isClosed) {
             pause(cause);
@@ -91,7 +94,9 @@ public final class SessionLoop {
         }
     }
 
-    /** Reports that the work is under way. The loop forgets the last failure and begins with the shortest delay again. */
+    /**
+     * Reports that the work is under way. The loop forgets the last failure and begins with the shortest delay again.
+     */
     public void succeeded() {
         lastFailure = null;
         backoff.reset();

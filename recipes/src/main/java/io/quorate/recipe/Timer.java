@@ -1,10 +1,11 @@
 package io.quorate.recipe;
-import io.quorate.internal.Durations;
+
 import io.quorate.Subscription;
+import io.quorate.internal.Durations;
 import io.quorate.spi.Session;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.Executor;
 import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiFunction;
 
 /** Runs one task after a delay. Setting the timer again replaces the task. Confined to its executor. */
@@ -49,13 +50,15 @@ public final class Timer {
     public void set(Duration delay, Runnable task) {
         cancel();
         long own = generation;
-        pending = scheduler.apply(delay, () -> executor.execute(() -> {
-            // The task may have been replaced while it waited for the executor.
-            if (own == generation) {
-                generation++;
-                task.run();
-            }
-        }));
+        pending = scheduler.apply(
+                delay,
+                () -> executor.execute(() -> {
+                    // The task may have been replaced while it waited for the executor.
+                    if (own == generation) {
+                        generation++;
+                        task.run();
+                    }
+                }));
     }
 
     /** Cancels the task, if there is one. */

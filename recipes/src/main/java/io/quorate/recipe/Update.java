@@ -1,19 +1,21 @@
 package io.quorate.recipe;
+
 import static java.util.Objects.requireNonNull;
-import io.quorate.spi.Read;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
-import java.util.List;
-import io.quorate.Key;
-import io.quorate.Guard;
-import java.util.function.Function;
-import java.util.concurrent.Executor;
-import io.quorate.Entry;
-import java.util.function.Consumer;
-import java.util.concurrent.CompletableFuture;
-import io.quorate.Commit;
+
 import io.quorate.Bytes;
+import io.quorate.Commit;
+import io.quorate.Entry;
+import io.quorate.Guard;
+import io.quorate.Key;
+import io.quorate.spi.Read;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The decision of one attempt of {@link RecipeContext#update}: what becomes of the entry, and what the caller receives.
@@ -52,7 +54,8 @@ public final class Update<T> {
 
     /** Returns the same decision under one more guard. If the guard fails, so does the update. */
     public Update<T> guardedBy(Guard guard) {
-        return new Update<>(value, deletes, Stream.concat(guards.stream(), Stream.of(guard)).toList(), result);
+        return new Update<>(
+                value, deletes, Stream.concat(guards.stream(), Stream.of(guard)).toList(), result);
     }
 
     /** Reads, decides and commits until no other client was faster, or until the result is cancelled. */

@@ -5,8 +5,8 @@
  * <ul>
  *   <li>{@link io.quorate.recipe.RecipeContext} connects a recipe to its client: sessions, threads, time and events.
  *   <li>{@link io.quorate.recipe.Recipe} is the life cycle of a recipe that works in the background until it is closed.
- *   <li>{@link io.quorate.recipe.SessionLoop}, {@link io.quorate.recipe.PersistentWatch} and {@link
- *       io.quorate.recipe.PersistentTicket} continue on the next session when one expires.
+ *   <li>{@link io.quorate.recipe.SessionLoop}, {@link io.quorate.recipe.PersistentWatch} and
+ *       {@link io.quorate.recipe.PersistentTicket} continue on the next session when one expires.
  *   <li>{@link io.quorate.recipe.Listeners} calls the user's code, and {@link io.quorate.recipe.Timer} delays a task.
  * </ul>
  *

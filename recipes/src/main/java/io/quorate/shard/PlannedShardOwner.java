@@ -6,22 +6,22 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.Bytes;
 import io.quorate.QuorateException;
 import io.quorate.Subscription;
-import io.quorate.recipe.RecipeContext;
-import io.quorate.recipe.PersistentWatch;
-import io.quorate.recipe.Timer;
-import io.quorate.recipe.PersistentTicket;
-import io.quorate.recipe.SerialExecutor;
+import io.quorate.internal.EscapingLogger;
 import io.quorate.leader.AsyncRun;
 import io.quorate.leader.BlockingRun;
 import io.quorate.leader.BodyRun;
-import io.quorate.leader.QueueLeaderElection;
 import io.quorate.leader.LeaderElectionOptions;
+import io.quorate.leader.QueueLeaderElection;
+import io.quorate.recipe.PersistentTicket;
+import io.quorate.recipe.PersistentWatch;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.SerialExecutor;
+import io.quorate.recipe.Timer;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.Ticket;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
-import io.quorate.internal.EscapingLogger;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -109,14 +109,21 @@ public final class PlannedShardOwner implements ShardOwner, PersistentWatch.List
         this.failures = new ShardFailures(context, serialExecutor, name, options.failurePause(), this::announce);
         this.service = new ServedShard.Context(
                 context, serialExecutor, bodies, this::newElection, failures, this::isConnected, this::leave);
-        this.membership = new PersistentTicket(context, serialExecutor, what, keys.members(), MEMBER, note(), this::planChanged);
+        this.membership =
+                new PersistentTicket(context, serialExecutor, what, keys.members(), MEMBER, note(), this::planChanged);
         this.planner = new Planner(context, name, shards, keys, view, loads, this::self, serialExecutor);
         this.closeTimer = new Timer(context, serialExecutor);
     }
 
     /** Returns an owner whose bodies block. */
     public static ShardOwner blocking(
-            RecipeContext context, String name, int shards, ShardKeys keys, ShardLoads loads, Body body, ShardOptions options) {
+            RecipeContext context,
+            String name,
+            int shards,
+            ShardKeys keys,
+            ShardLoads loads,
+            Body body,
+            ShardOptions options) {
         requireNonNull(body, "body");
         Bodies bodies = (shard, callbacks) -> new BlockingRun(term -> body.serve(shard), shard, context.taskExecutor());
         return new PlannedShardOwner(context, name, shards, keys, loads, bodies, () -> false, options);
@@ -289,8 +296,8 @@ public final class PlannedShardOwner implements ShardOwner, PersistentWatch.List
     }
 
     /**
-     * Hands over the shards that the plan gives to others. An owner waits until the next one stands behind it, so that the shard
-     * is not left alone.
+     * Hands over the shards that the plan gives to others. An owner waits until the next one stands behind it, so that
+     * the shard is not left alone.
      */
     private void handOver() {
         mine().ifPresent(slot -> {

@@ -5,11 +5,11 @@ import io.quorate.Commit;
 import io.quorate.CommitFailedException;
 import io.quorate.Entry;
 import io.quorate.SessionId;
-import io.quorate.recipe.RecipeContext;
+import io.quorate.internal.EscapingLogger;
 import io.quorate.recipe.Failures;
+import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.Timer;
 import io.quorate.spi.Ticker;
-import io.quorate.internal.EscapingLogger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -27,8 +27,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Replaces the plan when it no longer fits the members. Every member does so: the one that joined first at once, and the others
- * after a pause, in case it does not. If two of them commit a plan at the same time, one fails and looks again.
+ * Replaces the plan when it no longer fits the members. Every member does so: the one that joined first at once, and
+ * the others after a pause, in case it does not. If two of them commit a plan at the same time, one fails and looks
+ * again.
  *
  * <p>Confined to the flow of the owner.
  */
@@ -300,7 +301,9 @@ final class Planner {
         return moving;
     }
 
-    /** Returns the absent members whose shards are no longer reserved, and looks again when that is so for the next one. */
+    /**
+     * Returns the absent members whose shards are no longer reserved, and looks again when that is so for the next one.
+     */
     private Set<Long> expired(Plan plan, List<Member> members) {
         Set<Long> present = new HashSet<>();
         members.forEach(member -> present.add(member.joined()));

@@ -1,13 +1,13 @@
 package io.quorate.shard;
 
 import io.quorate.QuorateException;
-import io.quorate.recipe.RecipeContext;
-import io.quorate.recipe.Timer;
 import io.quorate.leader.BodyRun;
+import io.quorate.leader.Candidate;
 import io.quorate.leader.QueueLeaderElection;
 import io.quorate.leader.Term;
-import io.quorate.leader.Candidate;
 import io.quorate.lease.Lease;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.Timer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shard that this instance stands for, from the plan that gives it the shard to the end of the hand-over. Reports
- * the failures of its bodies and claims.
+ * A shard that this instance stands for, from the plan that gives it the shard to the end of the hand-over. Reports the
+ * failures of its bodies and claims.
  *
  * <p>Confined to the flow of the owner, except for {@link #owned()} and {@link #isOnBody()}.
  */

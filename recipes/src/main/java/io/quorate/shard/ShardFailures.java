@@ -1,10 +1,10 @@
 package io.quorate.shard;
 
+import io.quorate.internal.EscapingLogger;
 import io.quorate.recipe.Backoff;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.Timer;
 import io.quorate.spi.Ticker;
-import io.quorate.internal.EscapingLogger;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -75,7 +75,8 @@ final class ShardFailures {
      *
      * @param onChange called by the flow when {@link #declined()} may have changed
      */
-    ShardFailures(RecipeContext context, Executor serialExecutor, String service, Duration firstPause, Runnable onChange) {
+    ShardFailures(
+            RecipeContext context, Executor serialExecutor, String service, Duration firstPause, Runnable onChange) {
         this.context = context;
         this.serialExecutor = serialExecutor;
         this.service = service;

@@ -9,13 +9,13 @@ import java.util.zip.CRC32;
 /**
  * Which instance owned which shard at one revision.
  *
- * <p>A caller of the service sends its request to the owner of the key. The map may be out of date: an instance that does not
- * {@linkplain ShardOwner#shard own} the shard says so, and the caller {@linkplain
- * io.quorate.Watcher#await(java.util.function.Predicate, java.time.Duration) waits} for a newer map.
+ * <p>A caller of the service sends its request to the owner of the key. The map may be out of date: an instance that
+ * does not {@linkplain ShardOwner#shard own} the shard says so, and the caller
+ * {@linkplain io.quorate.Watcher#await(java.util.function.Predicate, java.time.Duration) waits} for a newer map.
  *
  * @param revision the revision at which these were the owners
- * @param owners for each shard the instance that owns it, or is about to; empty while there is none. No shards at all if no
- *     instance has ever served them
+ * @param owners for each shard the instance that owns it, or is about to; empty while there is none. No shards at all
+ *     if no instance has ever served them
  */
 public record ShardMap(long revision, List<Optional<Contender>> owners) {
 
@@ -47,8 +47,8 @@ public record ShardMap(long revision, List<Optional<Contender>> owners) {
     }
 
     /**
-     * Returns the shard of a key: the CRC-32 of its UTF-8 bytes, as in gzip and in {@link CRC32}, modulo the number of shards.
-     * This never changes, and programs in other languages can compute it.
+     * Returns the shard of a key: the CRC-32 of its UTF-8 bytes, as in gzip and in {@link CRC32}, modulo the number of
+     * shards. This never changes, and programs in other languages can compute it.
      *
      * @param shards the number of shards; positive
      */

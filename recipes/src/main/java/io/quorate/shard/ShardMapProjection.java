@@ -1,7 +1,7 @@
 package io.quorate.shard;
 
-import io.quorate.recipe.Projection;
 import io.quorate.lease.Contender;
+import io.quorate.recipe.Projection;
 import io.quorate.spi.WatchBatch;
 import java.util.ArrayList;
 import java.util.List;

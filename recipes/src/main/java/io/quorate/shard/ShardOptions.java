@@ -114,8 +114,8 @@ public final class ShardOptions {
         }
 
         /**
-         * Sets the address at which clients of the service reach this instance, such as {@code 10.0.0.7:8080}; at most 255
-         * printable characters. By default there is none.
+         * Sets the address at which clients of the service reach this instance, such as {@code 10.0.0.7:8080}; at most
+         * 255 printable characters. By default there is none.
          */
         public Builder address(String value) {
             this.address = Optional.of(value);
@@ -129,8 +129,9 @@ public final class ShardOptions {
         }
 
         /**
-         * Sets how long the shards of this instance are reserved after it has disappeared, for an instance with the same owner
-         * name; 0 to 1 day, 0 by default. A restart within that time moves no shard. Meanwhile no instance serves them.
+         * Sets how long the shards of this instance are reserved after it has disappeared, for an instance with the
+         * same owner name; 0 to 1 day, 0 by default. A restart within that time moves no shard. Meanwhile no instance
+         * serves them.
          */
         public Builder returnGrace(Duration value) {
             this.returnGrace = value;
@@ -138,8 +139,8 @@ public final class ShardOptions {
         }
 
         /**
-         * Sets how long a hand-over waits for the end of a body; 0 to 1 day, 10 seconds by default. {@link ShardOwner#close()} can take twice
-         * this time.
+         * Sets how long a hand-over waits for the end of a body; 0 to 1 day, 10 seconds by default.
+         * {@link ShardOwner#close()} can take twice this time.
          */
         public Builder closeGrace(Duration value) {
             this.closeGrace = value;

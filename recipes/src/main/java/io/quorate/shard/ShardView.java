@@ -3,11 +3,11 @@ package io.quorate.shard;
 import io.quorate.Bytes;
 import io.quorate.Entry;
 import io.quorate.Key;
-import io.quorate.recipe.OrderedTickets;
+import io.quorate.internal.EscapingLogger;
 import io.quorate.leader.Candidacy;
 import io.quorate.lease.Contender;
+import io.quorate.recipe.OrderedTickets;
 import io.quorate.spi.WatchBatch;
-import io.quorate.internal.EscapingLogger;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +15,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** The stored state of a service with shards, kept up to date by the batches of a watch. Used by one thread at a time. */
+/**
+ * The stored state of a service with shards, kept up to date by the batches of a watch. Used by one thread at a time.
+ */
 final class ShardView {
 
     private static final Logger log = EscapingLogger.of(ShardView.class);

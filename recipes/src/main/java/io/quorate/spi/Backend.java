@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A coordination service, seen through sessions.
  *
- * <p>Implementations are safe for use by many threads. Creating a backend starts nothing; threads and connections
- * begin with the first {@link #open(SessionOptions)} and end with {@link #close()}.
+ * <p>Implementations are safe for use by many threads. Creating a backend starts nothing; threads and connections begin
+ * with the first {@link #open(SessionOptions)} and end with {@link #close()}.
  */
 public interface Backend extends AutoCloseable {
 
@@ -19,8 +19,9 @@ public interface Backend extends AutoCloseable {
      *
      * <p>The future completes on the new session's event loop once the backend has accepted the session, or with
      * {@link BackendUnavailableException} when it could not be reached within the connection timeout of the backend,
-     * {@link BackendUnavailableException.Reason#NO_QUORUM} when it was reached but cannot serve, {@link AccessDeniedException} when it refused the
-     * credentials. Cancelling the future abandons the attempt; a session that is accepted all the same is closed.
+     * {@link BackendUnavailableException.Reason#NO_QUORUM} when it was reached but cannot serve,
+     * {@link AccessDeniedException} when it refused the credentials. Cancelling the future abandons the attempt; a
+     * session that is accepted all the same is closed.
      *
      * @throws IllegalArgumentException if the session timeout lies outside of {@link #capabilities()}
      * @throws IllegalStateException if this backend is closed
@@ -39,17 +40,20 @@ public interface Backend extends AutoCloseable {
     CompletableFuture<BackendView> describe();
 
     /**
-     * Returns the open sessions of all clients that the backend knows, for display and without their entries. A backend that does not know them, or
-     * cannot reach its servers at the moment, returns none. {@link io.quorate.Quorate#sessions()} adds the sessions that own entries.
+     * Returns the open sessions of all clients that the backend knows, for display and without their entries. A backend
+     * that does not know them, or cannot reach its servers at the moment, returns none.
+     * {@link io.quorate.Quorate#sessions()} adds the sessions that own entries.
      */
     default CompletableFuture<List<OpenSession>> sessions() {
         return CompletableFuture.completedFuture(List.of());
     }
 
     /**
-     * Ends the session of any client, as if it had been silent for its timeout. Does nothing if it has ended. Backends need not support this.
+     * Ends the session of any client, as if it had been silent for its timeout. Does nothing if it has ended. Backends
+     * need not support this.
      *
-     * @return completes once the entries of the session are gone; fails with {@link UnsupportedOperationException} if only its own client can end a session
+     * @return completes once the entries of the session are gone; fails with {@link UnsupportedOperationException} if
+     *     only its own client can end a session
      */
     default CompletableFuture<Void> endSession(SessionId session) {
         return CompletableFuture.failedFuture(

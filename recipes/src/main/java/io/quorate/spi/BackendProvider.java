@@ -16,8 +16,8 @@ public interface BackendProvider {
     /**
      * Creates a backend. Nothing is started and nothing is contacted yet.
      *
-     * @param uri an absolute URI whose scheme is one of {@link #schemes()}. If it names several hosts, the brackets
-     *     of IPv6 addresses arrive as {@code %5B} and {@code %5D}, because {@link URI} refuses them there
+     * @param uri an absolute URI whose scheme is one of {@link #schemes()}. If it names several hosts, the brackets of
+     *     IPv6 addresses arrive as {@code %5B} and {@code %5D}, because {@link URI} refuses them there
      * @throws IllegalArgumentException if the URI is malformed; the message names the part and shows the expected form,
      *     and never repeats user information that the URI carried
      */

@@ -1,9 +1,9 @@
 package io.quorate.spi;
-import io.quorate.Quorate;
 
 import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.Quorate;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;
@@ -51,8 +51,9 @@ public final class Backends {
     }
 
     /**
-     * Returns the providers that the loader of this library sees, and then those of the thread. The thread alone is not enough: in an executable
-     * jar the threads of the common pool do not know the application, and in an application server they may know another one.
+     * Returns the providers that the loader of this library sees, and then those of the thread. The thread alone is not
+     * enough: in an executable jar the threads of the common pool do not know the application, and in an application
+     * server they may know another one.
      */
     private static List<ServiceLoader<BackendProvider>> loaders() {
         return List.of(

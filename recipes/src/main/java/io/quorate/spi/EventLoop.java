@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The event loop of a session: runs tasks one at a time, in the order in which they were handed over.
  *
- * <p>Results, watch batches and state changes of the session run on the same event loop, so that state that only event loop tasks
- * touch needs no lock. A task must not block. A task that throws is logged and hurts no other.
+ * <p>Results, watch batches and state changes of the session run on the same event loop, so that state that only event
+ * loop tasks touch needs no lock. A task must not block. A task that throws is logged and hurts no other.
  *
- * <p>Once the session has ended and its listeners have been called, the event loop takes no more tasks: every method then
- * throws {@link java.util.concurrent.RejectedExecutionException}.
+ * <p>Once the session has ended and its listeners have been called, the event loop takes no more tasks: every method
+ * then throws {@link java.util.concurrent.RejectedExecutionException}.
  */
 public interface EventLoop extends Executor {
 
@@ -32,13 +32,13 @@ public interface EventLoop extends Executor {
     Subscription schedule(Runnable task, Duration delay);
 
     /**
-     * Begins an operation that the calling thread is about to wait for, and may let the thread run the event loop's tasks in the
-     * meantime, so that no other one has to be woken for them. All that was said of tasks holds there too: they run one at a
-     * time and in order, and {@link #inEventLoop()} is true while the caller runs them. It stops when the operation is done, the
-     * time is over or it is interrupted, and others run what remains.
+     * Begins an operation that the calling thread is about to wait for, and may let the thread run the event loop's
+     * tasks in the meantime, so that no other one has to be woken for them. All that was said of tasks holds there too:
+     * they run one at a time and in order, and {@link #inEventLoop()} is true while the caller runs them. It stops when
+     * the operation is done, the time is over or it is interrupted, and others run what remains.
      *
-     * <p>Not every event loop does so: this may return at any time, and the caller then waits for what was begun. The default
-     * begins the operation and does nothing more.
+     * <p>Not every event loop does so: this may return at any time, and the caller then waits for what was begun. The
+     * default begins the operation and does nothing more.
      *
      * @param operation begins the operation; it must not block
      * @param atMost how long the caller would wait; not negative. Zero does what can be done without waiting

@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A session around another one that leaves everything but the operations to it: its identity, its state and its time, its watches and its
- * end. Each operation is for the subclass to decide, so that none is passed on by oversight.
+ * A session around another one that leaves everything but the operations to it: its identity, its state and its time,
+ * its watches and its end. Each operation is for the subclass to decide, so that none is passed on by oversight.
  */
 public abstract class ForwardingSession implements Session {
 

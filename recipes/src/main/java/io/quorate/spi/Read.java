@@ -7,8 +7,8 @@ public enum Read {
     /**
      * Sees every commit that was acknowledged to anyone before the call, unless the leader behind it has been deposed
      * and does not know yet: as fresh as a read can be that costs no backend a write. This is what ZooKeeper's
-     * {@code sync} gives; a backend on which the proof costs no write serves it as {@link #LATEST}. A leader of ZooKeeper may also miss a
-     * commit for a moment that a follower has applied before it.
+     * {@code sync} gives; a backend on which the proof costs no write serves it as {@link #LATEST}. A leader of
+     * ZooKeeper may also miss a commit for a moment that a follower has applied before it.
      */
     SYNCED,
     /**

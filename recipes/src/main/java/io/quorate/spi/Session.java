@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * A client's standing with a backend: what it owns there lives as long as the session does.
  *
  * <p><b>Threads.</b> Every method may be called by any thread, the event loop included, and returns without waiting for
- * the backend. Futures complete, listeners are called and scheduled tasks run on the
- * {@linkplain #eventLoop() event loop}.
+ * the backend. Futures complete, listeners are called and scheduled tasks run on the {@linkplain #eventLoop() event
+ * loop}.
  *
  * <p><b>Arguments</b> are immutable and checked before anything is sent; what is refused is refused by an exception
  * from the call itself. Keys are relative to the namespace of the session.
@@ -63,9 +63,9 @@ public interface Session extends AutoCloseable {
      * <p>With {@code tSend} the reading before the last renewal was sent that a quorum has confirmed, {@code T} the
      * granted timeout, {@code rho} an assumed clock-rate error of 0.1 % and {@code epsilon} a margin of the larger of
      * 50 ms and 2 % of T, it is {@code tSend + T * (1 - 2 * rho) - epsilon}; a backend whose confirmations prove less
-     * subtracts more and says so. Every commit, ticket and
-     * {@link Read#LATEST} read of the session that succeeds is such a renewal; beyond that the backend renews by
-     * itself, often enough that a healthy session is always proven for at least a quarter of T.
+     * subtracts more and says so. Every commit, ticket and {@link Read#LATEST} read of the session that succeeds is
+     * such a renewal; beyond that the backend renews by itself, often enough that a healthy session is always proven
+     * for at least a quarter of T.
      *
      * <p>It only ever moves forward. In the past it proves nothing, in either direction.
      */
@@ -139,27 +139,29 @@ public interface Session extends AutoCloseable {
     /**
      * Takes a ticket in each of several queues. A ticket is a session-owned entry at the end of a queue.
      *
-     * <p>One commit creates all tickets or none, so that they have the same revision. Of two such calls, one is ahead of the
-     * other in every queue that they share, so that they cannot wait for each other.
+     * <p>One commit creates all tickets or none, so that they have the same revision. Of two such calls, one is ahead
+     * of the other in every queue that they share, so that they cannot wait for each other.
      *
-     * <p>It takes one round trip, however many queues there are and whoever is ahead. A missing queue is created, with its
-     * parents; the backend removes what was created in this way some time after it became empty, and keeps what a commit
-     * created. It fails with {@link CommitFailedException.Reason#PARENT_IS_OWNED} if a queue is or lies below a session-owned
-     * entry. It completes after the batch by which a watch of this session on a queue learns of the ticket. Cancelling it
-     * removes the tickets if there are any or come to be any; the removal is retried until the session ends.
+     * <p>It takes one round trip, however many queues there are and whoever is ahead. A missing queue is created, with
+     * its parents; the backend removes what was created in this way some time after it became empty, and keeps what a
+     * commit created. It fails with {@link CommitFailedException.Reason#PARENT_IS_OWNED} if a queue is or lies below a
+     * session-owned entry. It completes after the batch by which a watch of this session on a queue learns of the
+     * ticket. Cancelling it removes the tickets if there are any or come to be any; the removal is retried until the
+     * session ends.
      *
-     * <p>Only tickets, and entries whose name begins with {@code ~}, belong in a queue. Where other programs can write to the
-     * backend, it fails with {@link CommitFailedException.Reason#FOREIGN_ENTRY} if a queue that it lists holds anything else.
+     * <p>Only tickets, and entries whose name begins with {@code ~}, belong in a queue. Where other programs can write
+     * to the backend, it fails with {@link CommitFailedException.Reason#FOREIGN_ENTRY} if a queue that it lists holds
+     * anything else.
      *
      * @param queues different keys, at least one, none of them {@link Key#ROOT}, and without a segment that is
      *     {@linkplain TicketName reserved for tickets}
      * @param label what kind of ticket it is, visible to all clients without reading values; {@code [a-z0-9]{1,16}}
      * @param value what to store, for people and listings
-     * @param listsAhead whether to list the tickets ahead of the new ones. If not, the cost does not depend on the length of the
-     *     queues, and {@link Ticket#ahead()} is not to be relied on
+     * @param listsAhead whether to list the tickets ahead of the new ones. If not, the cost does not depend on the
+     *     length of the queues, and {@link Ticket#ahead()} is not to be relied on
      * @return the tickets in the order of the queues
-     * @throws TooLargeException if the value exceeds {@link #capabilities()}, or if there are more queues than a commit of this
-     *     backend has room for
+     * @throws TooLargeException if the value exceeds {@link #capabilities()}, or if there are more queues than a commit
+     *     of this backend has room for
      */
     CompletableFuture<List<Ticket>> enqueueAll(
             List<Key> queues, String label, @Nullable Bytes value, boolean listsAhead);
@@ -183,10 +185,12 @@ public interface Session extends AutoCloseable {
      * marked as a gap, even if nothing was missed: it tells that the view is in step again. Entries are compared by
      * both revisions.
      *
-     * @param key any key that need not exist; not {@link Key#ROOT} for {@link Watch.Scope#QUEUE} and {@link Watch.Scope#ENTRY}
+     * @param key any key that need not exist; not {@link Key#ROOT} for {@link Watch.Scope#QUEUE} and
+     *     {@link Watch.Scope#ENTRY}
      * @param listener called on the event loop
-     * @throws BackendUnavailableException if the backend has a limit of watches, and that is reached. An {@link Watch.Scope#ENTRY} watch on a
-     *     ticket of this session does not count towards that limit, because a holder needs it to notice an eviction
+     * @throws BackendUnavailableException if the backend has a limit of watches, and that is reached. An
+     *     {@link Watch.Scope#ENTRY} watch on a ticket of this session does not count towards that limit, because a
+     *     holder needs it to notice an eviction
      * @throws SessionExpiredException if the session has expired
      * @throws SessionClosedException if the session has been closed
      */

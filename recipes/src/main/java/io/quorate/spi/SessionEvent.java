@@ -1,15 +1,17 @@
 package io.quorate.spi;
-import io.quorate.SessionId;
-import io.quorate.QuorateListener;
+
 import io.quorate.QuorateException;
-import java.util.Optional;
+import io.quorate.QuorateListener;
+import io.quorate.SessionId;
 import java.time.Duration;
+import java.util.Optional;
 
 /** An event of a client's session. A {@link QuorateListener} receives it. Later releases may add events. */
 public sealed interface SessionEvent extends QuorateListener.Event {
 
     /**
-     * The client's session has another state. The first event of each session is {@link SessionState#CONNECTED}, when it was opened.
+     * The client's session has another state. The first event of each session is {@link SessionState#CONNECTED}, when
+     * it was opened.
      *
      * @param state the new state
      */

@@ -90,15 +90,18 @@ public final class SessionOptions {
             this.namespace = from.namespace;
         }
 
-        /** Sets the name of the owner, as people see it in queue entries and listings: 1 to 128 characters without control characters. */
+        /**
+         * Sets the name of the owner, as people see it in queue entries and listings: 1 to 128 characters without
+         * control characters.
+         */
         public Builder ownerName(String value) {
             this.ownerName = value;
             return this;
         }
 
         /**
-         * Sets how long the backend keeps the session without a sign of life; positive, within {@link Capabilities#minSessionTimeout()}
-         * and {@link Capabilities#maxSessionTimeout()}.
+         * Sets how long the backend keeps the session without a sign of life; positive, within
+         * {@link Capabilities#minSessionTimeout()} and {@link Capabilities#maxSessionTimeout()}.
          */
         public Builder timeout(Duration value) {
             this.timeout = value;

@@ -15,8 +15,8 @@ import java.util.List;
  *     earlier ticket of the queue.
  * @param owner the session that owns the ticket and with which it vanishes
  * @param ahead the tickets ahead when this one was created, in their order. No ticket can get ahead later, so this list
- *     only shrinks. If the connection was lost before the ticket arrived, the list may contain only those that still exist. The
- *     ticket itself may have been deleted before the others left, so read it before you rely on the list.
+ *     only shrinks. If the connection was lost before the ticket arrived, the list may contain only those that still
+ *     exist. The ticket itself may have been deleted before the others left, so read it before you rely on the list.
  */
 public record Ticket(Key queue, QueueEntry place, long revision, SessionId owner, List<QueueEntry> ahead) {
 

@@ -1,12 +1,13 @@
 package io.quorate.spi;
-import io.quorate.internal.TicketSyntax;
-import static io.quorate.internal.TicketSyntax.consistsOf;
-import static io.quorate.internal.TicketSyntax.SEQUENCE_CHARACTERS;
+
 import static io.quorate.internal.TicketSyntax.ID_DIGITS;
 import static io.quorate.internal.TicketSyntax.MAX_LABEL;
+import static io.quorate.internal.TicketSyntax.SEQUENCE_CHARACTERS;
+import static io.quorate.internal.TicketSyntax.consistsOf;
 
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;
+import io.quorate.internal.TicketSyntax;
 import java.util.Comparator;
 import java.util.Optional;
 
@@ -17,8 +18,9 @@ import java.util.Optional;
  * reserved for tickets: no commit may create it, and no queue may lie at or below it.
  *
  * @param label what kind of ticket it is; {@code [a-z0-9]{1,16}}
- * @param id 32 lower-case hexadecimal digits, most of them random, which the client chooses for each enqueue operation. They make
- *     the name unique for ever, even if the sequence restarts, and let an operation whose reply was lost find its own ticket.
+ * @param id 32 lower-case hexadecimal digits, most of them random, which the client chooses for each enqueue operation.
+ *     They make the name unique for ever, even if the sequence restarts, and let an operation whose reply was lost find
+ *     its own ticket.
  * @param sequence the place in the queue; see {@link #FIFO}
  */
 public record TicketName(String label, String id, int sequence) {
@@ -27,9 +29,9 @@ public record TicketName(String label, String id, int sequence) {
      * Orders the tickets of one queue, first come first.
      *
      * <p>Sequence numbers are compared by their difference (serial number arithmetic, RFC 1982), because a 32-bit
-     * sequence wraps around; tickets that exist at the same time are less than 2<sup>31</sup> apart. Only such tickets may be compared: the
-     * sequence of a queue that was deleted restarts, and among its old and new tickets this is not an order at all, since
-     * it is not transitive. The {@linkplain Ticket#revision() revision} orders those.
+     * sequence wraps around; tickets that exist at the same time are less than 2<sup>31</sup> apart. Only such tickets
+     * may be compared: the sequence of a queue that was deleted restarts, and among its old and new tickets this is not
+     * an order at all, since it is not transitive. The {@linkplain Ticket#revision() revision} orders those.
      */
     @SuppressWarnings("ComparatorMethodParameterNotUsed")
     public static final Comparator<TicketName> FIFO = (a, b) -> Integer.signum(a.sequence - b.sequence);
@@ -62,13 +64,14 @@ public record TicketName(String label, String id, int sequence) {
     }
 
     /**
-     * Refuses a key that cannot be created or used as a queue, because a segment of it has the form of a ticket's name: it
-     * would read as a ticket of the queue above it.
+     * Refuses a key that cannot be created or used as a queue, because a segment of it has the form of a ticket's name:
+     * it would read as a ticket of the queue above it.
      *
      * @throws InvalidKeyException naming the segment
      */
     public static void refuseReserved(Key key) {
-        TicketSyntax.refuse(key.toString(), (problem, index) -> new InvalidKeyException(key.toString(), problem, index));
+        TicketSyntax.refuse(
+                key.toString(), (problem, index) -> new InvalidKeyException(key.toString(), problem, index));
     }
 
     /** Reads a segment; empty if it is no ticket's name. */

@@ -14,11 +14,20 @@ public interface Watch extends Subscription {
 
     /** The entries that a watch observes, relative to its key. */
     public enum Scope {
-        /** The one entry: batches carry {@link WatchBatch.Change.Put} and {@link WatchBatch.Change.Removed} of the key itself. */
+        /**
+         * The one entry: batches carry {@link WatchBatch.Change.Put} and {@link WatchBatch.Change.Removed} of the key
+         * itself.
+         */
         ENTRY,
-        /** The key and everything below it: batches carry {@link WatchBatch.Change.Put} and {@link WatchBatch.Change.Removed}. */
+        /**
+         * The key and everything below it: batches carry {@link WatchBatch.Change.Put} and
+         * {@link WatchBatch.Change.Removed}.
+         */
         SUBTREE,
-        /** The tickets of a queue: batches carry {@link WatchBatch.Change.Joined} and {@link WatchBatch.Change.Left}, and no values. */
+        /**
+         * The tickets of a queue: batches carry {@link WatchBatch.Change.Joined} and {@link WatchBatch.Change.Left},
+         * and no values.
+         */
         QUEUE
     }
 }

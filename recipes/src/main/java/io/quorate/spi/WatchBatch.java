@@ -27,11 +27,12 @@ public record WatchBatch(long revision, boolean initial, boolean gap, List<Chang
     }
 
     /**
-     * Returns one batch that brings a view to the same state as some batches in a row. It is marked as a gap, unless it is an initial one.
+     * Returns one batch that brings a view to the same state as some batches in a row. It is marked as a gap, unless it
+     * is an initial one.
      *
-     * <p>It contains only the latest change of each key, so its size is bounded by the number of keys. It leaves out a ticket that joined and
-     * left within these batches, because its key is never used again. It keeps the removal of an entry, because the view may have an earlier
-     * entry under the same key.
+     * <p>It contains only the latest change of each key, so its size is bounded by the number of keys. It leaves out a
+     * ticket that joined and left within these batches, because its key is never used again. It keeps the removal of an
+     * entry, because the view may have an earlier entry under the same key.
      *
      * @param batches consecutive batches of one watch, at least one
      */
@@ -76,12 +77,12 @@ public record WatchBatch(long revision, boolean initial, boolean gap, List<Chang
         }
 
         /**
-         * An entry that is gone. In a batch after a gap it may be one that came and went within the gap, so that the view
-         * never had it.
+         * An entry that is gone. In a batch after a gap it may be one that came and went within the gap, so that the
+         * view never had it.
          *
          * @param key its key
-         * @param first if a watch with the scope {@link Watch.Scope#ENTRY} has seen a ticket leave, the first ticket that it left in the queue. It is
-         *     empty if there is none, or if the backend does not know.
+         * @param first if a watch with the scope {@link Watch.Scope#ENTRY} has seen a ticket leave, the first ticket
+         *     that it left in the queue. It is empty if there is none, or if the backend does not know.
          */
         record Removed(Key key, Optional<QueueEntry> first) implements Change {
 

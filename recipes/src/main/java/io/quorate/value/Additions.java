@@ -9,8 +9,8 @@ import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.QuorateException;
 import io.quorate.SessionExpiredException;
-import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.Failures;
+import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.value.AtomicValue.Versioned;
@@ -27,13 +27,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Adds to a number, with one commit at a time. The additions that arrive during a commit are merged into the next one.
  *
- * <p>Each round begins with the number that the last commit has left, or reads it first, and commits the sum on condition that the number
- * has not changed since. An addition whose commit certainly did not happen takes part in the next round. One whose commit may have happened
- * does not, because it could count twice.
+ * <p>Each round begins with the number that the last commit has left, or reads it first, and commits the sum on
+ * condition that the number has not changed since. An addition whose commit certainly did not happen takes part in the
+ * next round. One whose commit may have happened does not, because it could count twice.
  */
 final class Additions {
 
-    /** One addition. Its fields belong to the round that it takes part in, except {@code wasSent}, which the lock guards. */
+    /**
+     * One addition. Its fields belong to the round that it takes part in, except {@code wasSent}, which the lock
+     * guards.
+     */
     static final class Addition {
 
         private final long delta;
@@ -76,7 +79,10 @@ final class Additions {
         this.state = state;
     }
 
-    /** Begins an addition, and returns the future of its sum. Cancelling the future withdraws the addition unless it was sent. */
+    /**
+     * Begins an addition, and returns the future of its sum. Cancelling the future withdraws the addition unless it was
+     * sent.
+     */
     CompletableFuture<Long> add(Addition addition) {
         boolean isFirst;
         lock.lock();

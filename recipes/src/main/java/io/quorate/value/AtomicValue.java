@@ -12,8 +12,8 @@ import java.util.function.UnaryOperator;
 /**
  * One value that all clients of a backend share, and change atomically.
  *
- * <p>Every change is a replicated write: a few hundred in a second are fine, so do not use it for metrics. A blocking method waits at
- * most for the operation timeout of the client. Safe for use by many threads.
+ * <p>Every change is a replicated write: a few hundred in a second are fine, so do not use it for metrics. A blocking
+ * method waits at most for the operation timeout of the client. Safe for use by many threads.
  *
  * @param <T> an immutable type
  */
@@ -23,7 +23,8 @@ public interface AtomicValue<T> {
     String name();
 
     /**
-     * Reads the latest value, including every change that was confirmed to any client before the call. To read often, use {@link #watch}.
+     * Reads the latest value, including every change that was confirmed to any client before the call. To read often,
+     * use {@link #watch}.
      *
      * @throws TimeoutExceededException if the backend did not answer in time
      * @throws BackendUnavailableException if the backend cannot be reached
@@ -35,8 +36,8 @@ public interface AtomicValue<T> {
     CompletableFuture<Versioned<T>> getAsync();
 
     /**
-     * Replaces the value if it has not changed since it was read. Revisions are compared: a value that was changed and changed back, or deleted
-     * and created again, is another one.
+     * Replaces the value if it has not changed since it was read. Revisions are compared: a value that was changed and
+     * changed back, or deleted and created again, is another one.
      *
      * @param expected what {@link #get} or a watcher of this value has returned
      * @return false if the value has changed, and nothing was replaced
@@ -47,15 +48,18 @@ public interface AtomicValue<T> {
      */
     boolean compareAndSet(Versioned<T> expected, T value) throws InterruptedException;
 
-    /** Does the same without blocking. The future completes on the callback executor. To cancel it does not call the change back. */
+    /**
+     * Does the same without blocking. The future completes on the callback executor. To cancel it does not call the
+     * change back.
+     */
     CompletableFuture<Boolean> compareAndSetAsync(Versioned<T> expected, T value);
 
     /**
-     * Replaces the value by what a function makes of it, and returns the new value. If another client changes the value in between, the
-     * function is called again with that client's value.
+     * Replaces the value by what a function makes of it, and returns the new value. If another client changes the value
+     * in between, the function is called again with that client's value.
      *
-     * @param update called by this thread, perhaps several times, so it must have no side effects. If it throws, this method throws the
-     *     same, and nothing is replaced
+     * @param update called by this thread, perhaps several times, so it must have no side effects. If it throws, this
+     *     method throws the same, and nothing is replaced
      * @throws TimeoutExceededException if the backend or the function took too long; nothing was replaced
      * @throws OutcomeUnknownException if the value may have been replaced, or may not; read it to find out
      * @throws BackendUnavailableException if the backend cannot be reached; nothing was replaced
@@ -64,8 +68,8 @@ public interface AtomicValue<T> {
     T updateAndGet(UnaryOperator<T> update) throws InterruptedException;
 
     /**
-     * Does the same without blocking. The callback executor calls the function and completes the future. To cancel it does not call the change
-     * back.
+     * Does the same without blocking. The callback executor calls the function and completes the future. To cancel it
+     * does not call the change back.
      */
     CompletableFuture<T> updateAndGetAsync(UnaryOperator<T> update);
 

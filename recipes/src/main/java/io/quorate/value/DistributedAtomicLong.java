@@ -8,16 +8,18 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A number that all clients of a backend share. It is 0 until it is changed, and again after its entry was deleted.
  *
- * <p>Each addition counts once, even if the reply to it is lost. While a commit is under way, the additions of one client are merged
- * into the next commit, so that many threads can add at the same time.
+ * <p>Each addition counts once, even if the reply to it is lost. While a commit is under way, the additions of one
+ * client are merged into the next commit, so that many threads can add at the same time.
  */
 public interface DistributedAtomicLong extends AtomicValue<Long> {
 
     /**
-     * Adds to the number, and returns the sum. Each addition has a sum of its own, as if all had been made one after the other.
+     * Adds to the number, and returns the sum. Each addition has a sum of its own, as if all had been made one after
+     * the other.
      *
      * @param delta may be negative
-     * @throws ArithmeticException if the sum would exceed the range of a {@code long}; this addition does not count, others do
+     * @throws ArithmeticException if the sum would exceed the range of a {@code long}; this addition does not count,
+     *     others do
      * @throws TimeoutExceededException if the backend was not reached in time; the addition does not count
      * @throws OutcomeUnknownException if the addition counts once or not at all; read the number before you repeat it
      * @throws BackendUnavailableException if the backend cannot be reached; the addition does not count
@@ -27,8 +29,8 @@ public interface DistributedAtomicLong extends AtomicValue<Long> {
     long addAndGet(long delta) throws InterruptedException;
 
     /**
-     * Does the same without blocking. The future completes on the callback executor. To cancel it, or to let it time out, withdraws the
-     * addition unless it was sent already.
+     * Does the same without blocking. The future completes on the callback executor. To cancel it, or to let it time
+     * out, withdraws the addition unless it was sent already.
      */
     CompletableFuture<Long> addAndGetAsync(long delta);
 }

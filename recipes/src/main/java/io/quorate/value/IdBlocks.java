@@ -1,6 +1,4 @@
 package io.quorate.value;
-import io.quorate.recipe.RecipeContext;
-import io.quorate.client.SessionSource;
 
 import io.quorate.Bytes;
 import io.quorate.Commit;
@@ -13,6 +11,7 @@ import io.quorate.Op;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.SessionExpiredException;
 import io.quorate.recipe.Failures;
+import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import java.util.Optional;
@@ -22,13 +21,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reserves blocks of ids. Block number <em>n</em> has the ids from {@code n * BLOCK_SIZE} on.
  *
- * <p>Any commit reserves the block whose number is its revision, because no other commit has that revision. After a move to another backend,
- * the revisions begin again, so an offset is added to them. The offset is the value of the generator's entry, and never decreases. The commit
- * that stores it reserves a block. Each later reservation is a write to a child of that entry, on condition that the offset has not changed.
- * Reservations of several clients therefore do not conflict.
+ * <p>Any commit reserves the block whose number is its revision, because no other commit has that revision. After a
+ * move to another backend, the revisions begin again, so an offset is added to them. The offset is the value of the
+ * generator's entry, and never decreases. The commit that stores it reserves a block. Each later reservation is a write
+ * to a child of that entry, on condition that the offset has not changed. Reservations of several clients therefore do
+ * not conflict.
  *
- * <p>A second entry elsewhere has a copy of the offset, so that the offset survives the deletion of either one. Each commit that stores the
- * offset writes both.
+ * <p>A second entry elsewhere has a copy of the offset, so that the offset survives the deletion of either one. Each
+ * commit that stores the offset writes both.
  */
 final class IdBlocks {
 
@@ -37,7 +37,10 @@ final class IdBlocks {
     private final Key copy;
     private final Key reservations;
 
-    /** The smallest offset that this client accepts. It remembers the stored one, in case an operator deletes both entries. */
+    /**
+     * The smallest offset that this client accepts. It remembers the stored one, in case an operator deletes both
+     * entries.
+     */
     private volatile long leastOffset;
 
     private volatile @Nullable Offset offset;

@@ -7,9 +7,9 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Returns ids that no other call for the same name has returned or will return, in any process.
  *
- * <p>Ids are positive, increase within a client, and have gaps. They depend neither on clocks nor on worker numbers: a commit reserves
- * {@value #BLOCK_SIZE} ids, and its revision says which. The generator reserves them ahead of time, so most calls do not wait. Safe for use by many
- * threads.
+ * <p>Ids are positive, increase within a client, and have gaps. They depend neither on clocks nor on worker numbers: a
+ * commit reserves {@value #BLOCK_SIZE} ids, and its revision says which. The generator reserves them ahead of time, so
+ * most calls do not wait. Safe for use by many threads.
  */
 public interface IdGenerator {
 
@@ -28,6 +28,9 @@ public interface IdGenerator {
      */
     long next() throws InterruptedException;
 
-    /** Returns the next id without blocking. If it has to wait for the backend, the future completes on the callback executor. */
+    /**
+     * Returns the next id without blocking. If it has to wait for the backend, the future completes on the callback
+     * executor.
+     */
     CompletableFuture<Long> nextAsync();
 }

@@ -4,8 +4,8 @@ import static io.quorate.internal.Printable.printable;
 
 import io.quorate.BackendUnavailableException;
 import io.quorate.TimeoutExceededException;
-import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.Failures;
+import io.quorate.recipe.RecipeContext;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -63,7 +63,11 @@ final class ReservedIds implements IdGenerator {
             return id;
         }
         try {
-            return context.await(context.operationTimeout(), this::request, () -> new TimeoutExceededException("the next id of " + what, context.operationTimeout(), "the backend did not answer"));
+            return context.await(
+                    context.operationTimeout(),
+                    this::request,
+                    () -> new TimeoutExceededException(
+                            "the next id of " + what, context.operationTimeout(), "the backend did not answer"));
         } catch (TimeoutExceededException e) {
             throw new BackendUnavailableException(
                     what + " has no reserved id left, and the backend granted no more within "

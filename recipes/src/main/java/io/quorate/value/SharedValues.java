@@ -5,8 +5,8 @@ import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeKeys;
 
 /**
- * The values of one client. While a number or a generator is in use, all callers get the same object, so that additions are merged and
- * reserved ids are not wasted.
+ * The values of one client. While a number or a generator is in use, all callers get the same object, so that additions
+ * are merged and reserved ids are not wasted.
  */
 public final class SharedValues {
 
@@ -19,10 +19,15 @@ public final class SharedValues {
     /** Where the generators of ids are. */
     public static final Key IDS = Key.of("/ids");
 
-    /** Where the copies of their floors are. Not below {@link #IDS}, so that one recursive deletion cannot remove both. */
+    /**
+     * Where the copies of their floors are. Not below {@link #IDS}, so that one recursive deletion cannot remove both.
+     */
     private static final Key ID_FLOORS = Key.of("/id-floors");
 
-    /** Leaves half of all numbers to the ids. The backend keeps a floor for ever, so that a mistake would end all generators. */
+    /**
+     * Leaves half of all numbers to the ids. The backend keeps a floor for ever, so that a mistake would end all
+     * generators.
+     */
     private static final long MAX_FLOOR = Long.MAX_VALUE / 2;
 
     private final RecipeContext context;

@@ -26,7 +26,11 @@ final class StoredLong extends StoredValue<Long> implements DistributedAtomicLon
         context.ensureNotInEventLoop();
         Additions.Addition addition = new Additions.Addition(delta);
         try {
-            return context.await(context.operationTimeout(), () -> additions.add(addition), () -> new TimeoutExceededException("adding to " + this, context.operationTimeout(), "the backend did not answer"));
+            return context.await(
+                    context.operationTimeout(),
+                    () -> additions.add(addition),
+                    () -> new TimeoutExceededException(
+                            "adding to " + this, context.operationTimeout(), "the backend did not answer"));
         } catch (TimeoutExceededException e) {
             if (additions.mayCount(addition)) {
                 throw new OutcomeUnknownException(

@@ -12,9 +12,8 @@ import io.quorate.Key;
 import io.quorate.Op;
 import io.quorate.TimeoutExceededException;
 import io.quorate.Watcher;
-import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.Failures;
-import io.quorate.recipe.CachingWatcher;
+import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.Read;
 import java.time.Duration;
 import java.util.Optional;
@@ -125,7 +124,13 @@ class StoredValue<T> implements AtomicValue<T> {
         context.ensureNotInEventLoop();
         long begun = context.ticker().nanos();
         while (true) {
-            Versioned<T> before = state(context.await(left(begun), () -> reading(Read.SYNCED), () -> new TimeoutExceededException("updating " + what, left(begun), "the backend did not answer, or other clients were faster each time")));
+            Versioned<T> before = state(context.await(
+                    left(begun),
+                    () -> reading(Read.SYNCED),
+                    () -> new TimeoutExceededException(
+                            "updating " + what,
+                            left(begun),
+                            "the backend did not answer, or other clients were faster each time")));
             T after = update.apply(before.value());
             Duration left = left(begun);
             if (left.isNegative()) {

@@ -29,7 +29,10 @@ final class CronScheduleTest {
 
     private static final ZoneId BERLIN = ZoneId.of("Europe/Berlin");
 
-    /** Spring 6.2 gives the same answers to those of six fields, except that it refuses ranges that continue at the beginning. */
+    /**
+     * Spring 6.2 gives the same answers to those of six fields, except that it refuses ranges that continue at the
+     * beginning.
+     */
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
                     */15 * * * *         | 2026-01-01T00:07 | 2026-01-01T00:15
@@ -180,7 +183,9 @@ final class CronScheduleTest {
         return all;
     }
 
-    /** Compares with the definition, applied to each minute of the calendar, around all kinds of changes of the clocks. */
+    /**
+     * Compares with the definition, applied to each minute of the calendar, around all kinds of changes of the clocks.
+     */
     @ParameterizedTest
     @CsvSource({
         "Europe/Berlin, 2026-03-29",

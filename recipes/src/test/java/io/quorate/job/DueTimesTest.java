@@ -116,7 +116,9 @@ final class DueTimesTest {
                 run.dueAt(), run.dueAt(), outcome, run.instance(), run.token(), run.startedAt(), Duration.ZERO, "");
     }
 
-    /** A run whose body has not begun goes back to the others, unless an operator has deleted the entry with the claim. */
+    /**
+     * A run whose body has not begun goes back to the others, unless an operator has deleted the entry with the claim.
+     */
     @Test
     void claimIsTakenBackOnlyWhereItIs() {
         Decision claim = dueTimes.claim(JobRecord.beginningAt(NOON), new Runner("a", 1), minute(1));

@@ -1,6 +1,5 @@
 package io.quorate;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,8 +7,8 @@ import io.quorate.leader.LeaderElection;
 import io.quorate.leader.LeaderElectionOptions;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.leader.Leadership;
-import io.quorate.lock.DistributedReadWriteLock.WriteLease;
 import io.quorate.lease.LockLease;
+import io.quorate.lock.DistributedReadWriteLock.WriteLease;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.Capabilities;
@@ -64,7 +63,6 @@ final class QuorateTest {
                 .message()
                 .doesNotContain("p^ssword");
     }
-
 
     @Test
     @SuppressWarnings("NullAway") // The test is about callers whose build does not check that.

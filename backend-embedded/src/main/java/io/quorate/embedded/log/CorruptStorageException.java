@@ -33,8 +33,8 @@ public final class CorruptStorageException extends StorageException {
     }
 
     /**
-     * Returns whether a file could not be opened for a reason that says nothing about its content: the process may lack the permission or a
-     * file descriptor.
+     * Returns whether a file could not be opened for a reason that says nothing about its content: the process may lack
+     * the permission or a file descriptor.
      */
     static boolean isNotOpened(IOException e) {
         if (!(e instanceof FileSystemException refusal) || e instanceof NoSuchFileException) {

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * A directory in the local file system.
  *
  * <p>On a file system with POSIX permissions, the directory has mode 0700 and its files 0600. This class refuses a
- * symbolic link, and a directory that other users can write to. Do not interrupt a thread during a call: {@link
- * FileChannel} would close the file, which is a storage failure.
+ * symbolic link, and a directory that other users can write to. Do not interrupt a thread during a call:
+ * {@link FileChannel} would close the file, which is a storage failure.
  */
 public final class FileChannelDisk implements Disk {
     /** With less space, a failed write counts as one on a full disk. */
@@ -207,8 +207,8 @@ public final class FileChannelDisk implements Disk {
     }
 
     /**
-     * Translates the error of a full disk. Java has no exception type for it, so this checks the system's message, which may be in another
-     * language, and the space.
+     * Translates the error of a full disk. Java has no exception type for it, so this checks the system's message,
+     * which may be in another language, and the space.
      */
     private IOException fullOr(IOException e, String name) {
         String message = String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT);

@@ -4,8 +4,8 @@ package io.quorate.embedded.log;
  * The last measured free space of a member's directory.
  *
  * <p>The space is low when less than the reserve is free. It stays low until one and a half times the reserve is free,
- * so that a member does not change its behaviour with every write. If the member has deleted files of its own, the reserve is
- * enough: a small volume may never have more.
+ * so that a member does not change its behaviour with every write. If the member has deleted files of its own, the
+ * reserve is enough: a small volume may never have more.
  *
  * @param freeBytes the space that the member can still use
  * @param reserveBytes the space that must stay free for deletions, repairs and restarts
@@ -27,14 +27,17 @@ public record FreeSpace(String directory, long freeBytes, long reserveBytes, boo
     }
 
     /**
-     * Returns whether another snapshot of this size could leave the member without enough space. A second reserve stands for the log that fast
-     * clients write until that snapshot is verified.
+     * Returns whether another snapshot of this size could leave the member without enough space. A second reserve
+     * stands for the log that fast clients write until that snapshot is verified.
      */
     boolean isTight(long snapshotBytes) {
         return reserveBytes > 0 && freeBytes - snapshotBytes - reserveBytes < enoughBytes();
     }
 
-    /** Returns whether only the last eighth of the reserve is left, which the member keeps for the time when a quorum needs it. */
+    /**
+     * Returns whether only the last eighth of the reserve is left, which the member keeps for the time when a quorum
+     * needs it.
+     */
     public boolean isExhausted() {
         return freeBytes < reserveBytes / 8;
     }

@@ -7,7 +7,7 @@ import java.util.UUID;
  * The owner of some files.
  *
  * @param incarnation the number of the member's disk. It gets a larger number, as far as the clock allows, whenever its
- * content was lost or replaced.
+ *     content was lost or replaced.
  */
 public record Identity(UUID clusterId, long nodeId, long incarnation) {
 

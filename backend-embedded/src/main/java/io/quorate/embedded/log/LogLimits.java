@@ -6,8 +6,9 @@ package io.quorate.embedded.log;
  * @param segmentBytes the length at which a new segment begins
  * @param preallocationBytes the step by which a segment grows; the new part is filled with zeros and forced before use
  * @param maxBodyBytes the longest content of a record. The log refuses to append a longer one, and treats one that it
- * reads as damage.
- * @param snapshotsKept the number of verified snapshots that remain when older ones are deleted, unless the space is tight
+ *     reads as damage.
+ * @param snapshotsKept the number of verified snapshots that remain when older ones are deleted, unless the space is
+ *     tight
  * @param reserveBytes the free space below which the member should stop accepting writes
  */
 public record LogLimits(

@@ -16,15 +16,15 @@ import org.slf4j.Logger;
  * All data that a member keeps on disk: its {@linkplain #log log}, its {@linkplain #meta meta value} and its snapshots.
  *
  * <p><b>Threads.</b> Only one thread, the storage thread, may call the methods, which may block on the disk. Do not
- * interrupt it. Any thread may call {@link #meta}, {@link #newestSnapshot}, {@link #verify} and {@link
- * #open(Snapshot)}, and fill a {@link SnapshotWriter}.
+ * interrupt it. Any thread may call {@link #meta}, {@link #newestSnapshot}, {@link #verify} and
+ * {@link #open(Snapshot)}, and fill a {@link SnapshotWriter}.
  *
- * <p><b>Completion.</b> When a method returns, its effect is durable. The only exception is {@link
- * TransactionLog#append}, which {@link TransactionLog#sync} completes.
+ * <p><b>Completion.</b> When a method returns, its effect is durable. The only exception is
+ * {@link TransactionLog#append}, which {@link TransactionLog#sync} completes.
  *
  * <p><b>Failure.</b> After a {@link StorageFailedException}, every later call throws it, too. Only closing the storage
- * and opening the directory again shows what is durable. After a {@link StorageFullException} or an {@link
- * IllegalArgumentException}, the storage remains usable.
+ * and opening the directory again shows what is durable. After a {@link StorageFullException} or an
+ * {@link IllegalArgumentException}, the storage remains usable.
  */
 public final class MemberStorage implements Closeable {
     private static final Logger LOG = EscapingLogger.of(MemberStorage.class);
@@ -65,12 +65,12 @@ public final class MemberStorage implements Closeable {
     }
 
     /**
-     * Locks and recovers a data directory. Reads the whole log and the newest snapshot once. Afterwards {@code
-     * log().durable()} is safe to report and to vote with.
+     * Locks and recovers a data directory. Reads the whole log and the newest snapshot once. Afterwards
+     * {@code log().durable()} is safe to report and to vote with.
      *
      * <p>It repairs a torn tail and other traces of a crash. If the files are damaged, the member of a cluster sets
-     * them all aside. It then starts with no data, no vote and a new incarnation ({@link
-     * RecoveryReport.Outcome#QUARANTINED}).
+     * them all aside. It then starts with no data, no vote and a new incarnation
+     * ({@link RecoveryReport.Outcome#QUARANTINED}).
      *
      * @throws DataDirInUseException if the directory is in use
      * @throws EnsembleMismatchException if it belongs to another cluster, member or incarnation; nothing was changed
@@ -403,7 +403,8 @@ public final class MemberStorage implements Closeable {
     }
 
     /**
-     * Does what {@link #purge(long)} does. If the space {@linkplain #isTight is tight}, one verified snapshot is enough.
+     * Does what {@link #purge(long)} does. If the space {@linkplain #isTight is tight}, one verified snapshot is
+     * enough.
      *
      * @param neededFrom the snapshots from this index on and the records after it stay, because they are being sent
      */
@@ -421,15 +422,20 @@ public final class MemberStorage implements Closeable {
         return snapshots().size() + log.segmentCount();
     }
 
-    /** Returns whether the last measured space is so short that the storage should keep only the files that a restart needs. */
+    /**
+     * Returns whether the last measured space is so short that the storage should keep only the files that a restart
+     * needs.
+     */
     public boolean isTight() {
         return space.isTight(snapshots.newestBytes());
     }
 
     /**
-     * Prepares to delete the log early, because the space is tight: completes the last segment if it is worth a snapshot.
+     * Prepares to delete the log early, because the space is tight: completes the last segment if it is worth a
+     * snapshot.
      *
-     * @return the index that the next snapshot must reach to replace these segments, or {@link Long#MAX_VALUE} if none is worth its cost
+     * @return the index that the next snapshot must reach to replace these segments, or {@link Long#MAX_VALUE} if none
+     *     is worth its cost
      */
     public long prepareCompaction() {
         long step = config.limits().preallocationBytes();

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param standing whether the files allow the member to vote
  * @param mark an index up to which the log was durable when this was written
  * @param unfinished a change of several files that recovery must complete
- * @param format the format of all files of the member. It is the version of the meta slots, so that an earlier release refuses the
- * directory
+ * @param format the format of all files of the member. It is the version of the meta slots, so that an earlier release
+ *     refuses the directory
  */
 public record Meta(
         long sequence,

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The two slots of a member's {@link Meta}.
  *
- * <p>An update makes one slot durable, and then the other. So each slot alone is sufficient when the update has returned,
- * and later damage to one of them cannot revoke a promise.
+ * <p>An update makes one slot durable, and then the other. So each slot alone is sufficient when the update has
+ * returned, and later damage to one of them cannot revoke a promise.
  */
 final class MetaStore {
     private final Disk disk;

@@ -309,8 +309,8 @@ final class Segment implements Closeable {
     }
 
     /**
-     * Durably overwrites everything after the last record with zeros. Later records may need the present format, so the header gets its
-     * version, too, if an earlier release has written it.
+     * Durably overwrites everything after the last record with zeros. Later records may need the present format, so the
+     * header gets its version, too, if an earlier release has written it.
      */
     void clearTail() throws IOException {
         file.write(header.encode(), 0);

@@ -8,8 +8,8 @@ import java.util.Arrays;
 
 /**
  * The content of a snapshot, verified while it is read. The reader throws a {@link CorruptStorageException} instead of
- * returning a byte of a damaged block, or the end of the stream if the digest of the whole content is wrong. Do not rely
- * on the content before that.
+ * returning a byte of a damaged block, or the end of the stream if the digest of the whole content is wrong. Do not
+ * rely on the content before that.
  *
  * <p>Only one thread at a time may use it. It need not be the storage thread.
  */
@@ -66,8 +66,8 @@ public final class SnapshotReader extends InputStream {
     }
 
     /**
-     * Moves a new reader to a position in the content, without reading the earlier blocks. From then on the reader verifies the checksum of
-     * each block, but not the digest of the whole content.
+     * Moves a new reader to a position in the content, without reading the earlier blocks. From then on the reader
+     * verifies the checksum of each block, but not the digest of the whole content.
      */
     public void seek(long position) throws IOException {
         // All blocks but the last one are full.

@@ -94,7 +94,8 @@ final class SnapshotStore {
      *
      * @param required the number of verified snapshots that remain
      * @param neededFrom the snapshots from this index on remain, too
-     * @return the last index that the log no longer needs, or 0. Recovery may need the oldest snapshot and the log after it.
+     * @return the last index that the log no longer needs, or 0. Recovery may need the oldest snapshot and the log
+     *     after it.
      */
     long purge(long incarnation, int required, long neededFrom) throws IOException {
         for (Snapshot bad : kept()) {

@@ -7,11 +7,11 @@ import java.util.function.LongSupplier;
  * The configuration of a member's storage.
  *
  * @param singleMember whether there is no other member. The storage then refuses to start with damaged files, because
- * no member has a copy.
+ *     no member has a copy.
  * @param bootstrap whether an empty directory is expected. Otherwise a disk was lost: a member of a cluster then starts
- * {@linkplain Standing#AMNESIAC without a vote}, and a single member refuses to start.
+ *     {@linkplain Standing#AMNESIAC without a vote}, and a single member refuses to start.
  * @param newIncarnation returns a number for a new disk that is larger than all earlier ones, such as the time in
- * milliseconds
+ *     milliseconds
  */
 public record StorageConfig(
         UUID clusterId,

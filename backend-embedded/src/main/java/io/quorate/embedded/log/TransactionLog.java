@@ -10,8 +10,8 @@ import java.util.List;
 /**
  * A member's history: consecutive records from {@link #firstIndex} to {@link #end}, durable up to {@link #durable}.
  *
- * <p>Only the storage thread may use it. Most methods may block on the disk. {@link #append} and {@link #sync} are separate
- * calls, so that one fsync serves several appends.
+ * <p>Only the storage thread may use it. Most methods may block on the disk. {@link #append} and {@link #sync} are
+ * separate calls, so that one fsync serves several appends.
  */
 public final class TransactionLog {
     private static final int PENDING = 1 << 20;
@@ -65,9 +65,9 @@ public final class TransactionLog {
      * that becomes full. The method checks all records before it changes anything.
      *
      * @throws IllegalArgumentException if a record does not continue the previous one, if its epoch is later than the
-     * accepted one, or if its body is longer than {@link LogLimits#maxBodyBytes}
+     *     accepted one, or if its body is longer than {@link LogLimits#maxBodyBytes}
      * @throws StorageFullException if there is no space. The log then correctly ends after some record of the batch,
-     * see {@link #end}.
+     *     see {@link #end}.
      * @throws StorageFailedException if the disk failed
      */
     public LogPoint append(List<LogRecord> batch) {
@@ -187,7 +187,7 @@ public final class TransactionLog {
      * @return the records; empty if {@code to < from}
      * @throws IllegalArgumentException if the log does not contain that range
      * @throws CorruptStorageException if a record is damaged; the storage stops, because the member must not serve or
-     * lead
+     *     lead
      */
     public List<LogRecord> read(long from, long to, long maxBytes) {
         failStop.check();
@@ -300,7 +300,10 @@ public final class TransactionLog {
         return tail().firstIndex() - 1;
     }
 
-    /** Begins a new segment if the last one has this size and is durable, so that it can be deleted later. Does nothing on a full disk. */
+    /**
+     * Begins a new segment if the last one has this size and is durable, so that it can be deleted later. Does nothing
+     * on a full disk.
+     */
     void completeSegmentOf(long bytes) throws IOException {
         if (!tail().isEmpty() && tail().end() >= bytes && durable.equals(end())) {
             try {

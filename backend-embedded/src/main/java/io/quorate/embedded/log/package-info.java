@@ -1,13 +1,13 @@
 /**
  * The durable storage of a member: its history, its promises and its snapshots.
  *
- * <p>Begin with {@link io.quorate.embedded.log.MemberStorage}. It has no threads and reads no clock. The member calls it, and
- * turns the results into completion events of the protocol:
+ * <p>Begin with {@link io.quorate.embedded.log.MemberStorage}. It has no threads and reads no clock. The member calls
+ * it, and turns the results into completion events of the protocol:
  *
  * <pre>{@code
- *   log.append(newRecords);                          // in memory and in the page cache
- *   LogPoint durable = log.sync();                   // one write and one fsync for all of them
- *   acknowledge(durable);                            // never log.end()
+ * log.append(newRecords);                          // in memory and in the page cache
+ * LogPoint durable = log.sync();                   // one write and one fsync for all of them
+ * acknowledge(durable);                            // never log.end()
  * }</pre>
  *
  * <h2>The files</h2>
@@ -26,9 +26,9 @@
  * <tr><td>{@code replacement-*}</td><td>marks a replacement of all live files, and its current step</td></tr>
  * </table>
  *
- * <p>Each file begins with a sector that has a magic number, the version of its format, and a checksum in its last four bytes.
- * These three keep their positions in every version, so that an older release can distinguish a newer file from a damaged one.
- * Segments and snapshots of version 2 have the layout of version 1, but may contain access lists.
+ * <p>Each file begins with a sector that has a magic number, the version of its format, and a checksum in its last four
+ * bytes. These three keep their positions in every version, so that an older release can distinguish a newer file from
+ * a damaged one. Segments and snapshots of version 2 have the layout of version 1, but may contain access lists.
  *
  * <h3>Segment</h3>
  *
@@ -47,9 +47,9 @@
  *           508  4  CRC of bytes 0 to 507            49  .  body, then zeros to a multiple of 16
  * </pre>
  *
- * <p>The salt is the segment's incarnation and first index, 8 bytes each. The <em>number of zero sectors</em> counts the sectors
- * after the first one in which the record has only zeros. The chain hash is {@link io.quorate.embedded.zab.LogRecord#hash}. Before
- * index 1 it is 0.
+ * <p>The salt is the segment's incarnation and first index, 8 bytes each. The <em>number of zero sectors</em> counts
+ * the sectors after the first one in which the record has only zeros. The chain hash is
+ * {@link io.quorate.embedded.zab.LogRecord#hash}. Before index 1 it is 0.
  *
  * <h3>Meta slot</h3>
  *
@@ -86,39 +86,41 @@
  *
  * <h2>Why no acknowledged record is lost</h2>
  *
- * <p>The proof has three assumptions. A disk writes a sector completely or not at all. A completed fsync of a file makes its
- * content durable, and an fsync of a directory its names. A power failure keeps or loses every other change, in any order. The
- * proof does not assume that the medium keeps its content.
+ * <p>The proof has three assumptions. A disk writes a sector completely or not at all. A completed fsync of a file
+ * makes its content durable, and an fsync of a directory its names. A power failure keeps or loses every other change,
+ * in any order. The proof does not assume that the medium keeps its content.
  *
  * <ol>
- * <li><b>An acknowledged record is on disk.</b> Segments grow by zeros, which are forced together with the file's size before
- *     records overwrite them. So one fsync of the data is sufficient for a batch. A segment is complete and durable before the next
- *     one is created, and a new one gets its name only when its header and zeros are durable. So only the last segment can have a
- *     torn write, and only after the last completed fsync.
- * <li><b>Recovery distinguishes a torn write from damage.</b> An interrupted batch lacks whole sectors, which still contain the
- *     preallocated zeros. A record with a wrong checksum is torn only under two conditions. First, it has more zero sectors than
- *     when it was written; its prefix has that number, a checksum of its own, and lies in one sector. Second, no valid later
- *     record says that this one was durable when it was written. Later records of the same interrupted batch do not say so, and
- *     therefore recovery removes a torn batch, whichever part of it survived. Everything else is damage: a changed byte, zeros
- *     before durable records, or a log that ends before a mark in a snapshot, a later segment or the meta value. This member
- *     alone cannot detect one case: a medium that returned whole sectors of the very last batch to zeros.
- * <li><b>Changes of several files are announced.</b> Truncations and installations of received snapshots begin and end with a
- *     note in the meta value. Recovery makes an announcement durable and completes the change. A truncation writes zeros,
- *     forces the file, deletes the later segments, and forces the directory, in this order. Purging needs no announcement: it
- *     deletes the oldest segment first, and forces the directory after each one.
- * <li><b>A promise is never revoked.</b> The storage writes and forces each meta value in one slot, and then in the other. The
- *     update returns when both slots have it. After a crash, there is the old or the new value. If one slot is damaged later, the
- *     other one is just as new.
- * <li><b>A failed fsync is final.</b> The storage then refuses all calls, because the system may have dropped the pages and
- *     marked them as clean (Rebello et al., ATC 2020). Recovery writes the last batch, the zeros after it and the meta value
- *     again before it relies on them, since the page cache may show data that the disk lacks.
- * <li><b>Damaged data is never served.</b> The storage checks each record that it reads against both checksums, its index and the
- *     chain hash of the previous one. A damaged member of a cluster sets all its files aside. It returns with a new incarnation, and
- *     without a vote until it has copied everything. A single member refuses to start.
+ *   <li><b>An acknowledged record is on disk.</b> Segments grow by zeros, which are forced together with the file's
+ *       size before records overwrite them. So one fsync of the data is sufficient for a batch. A segment is complete
+ *       and durable before the next one is created, and a new one gets its name only when its header and zeros are
+ *       durable. So only the last segment can have a torn write, and only after the last completed fsync.
+ *   <li><b>Recovery distinguishes a torn write from damage.</b> An interrupted batch lacks whole sectors, which still
+ *       contain the preallocated zeros. A record with a wrong checksum is torn only under two conditions. First, it has
+ *       more zero sectors than when it was written; its prefix has that number, a checksum of its own, and lies in one
+ *       sector. Second, no valid later record says that this one was durable when it was written. Later records of the
+ *       same interrupted batch do not say so, and therefore recovery removes a torn batch, whichever part of it
+ *       survived. Everything else is damage: a changed byte, zeros before durable records, or a log that ends before a
+ *       mark in a snapshot, a later segment or the meta value. This member alone cannot detect one case: a medium that
+ *       returned whole sectors of the very last batch to zeros.
+ *   <li><b>Changes of several files are announced.</b> Truncations and installations of received snapshots begin and
+ *       end with a note in the meta value. Recovery makes an announcement durable and completes the change. A
+ *       truncation writes zeros, forces the file, deletes the later segments, and forces the directory, in this order.
+ *       Purging needs no announcement: it deletes the oldest segment first, and forces the directory after each one.
+ *   <li><b>A promise is never revoked.</b> The storage writes and forces each meta value in one slot, and then in the
+ *       other. The update returns when both slots have it. After a crash, there is the old or the new value. If one
+ *       slot is damaged later, the other one is just as new.
+ *   <li><b>A failed fsync is final.</b> The storage then refuses all calls, because the system may have dropped the
+ *       pages and marked them as clean (Rebello et al., ATC 2020). Recovery writes the last batch, the zeros after it
+ *       and the meta value again before it relies on them, since the page cache may show data that the disk lacks.
+ *   <li><b>Damaged data is never served.</b> The storage checks each record that it reads against both checksums, its
+ *       index and the chain hash of the previous one. A damaged member of a cluster sets all its files aside. It
+ *       returns with a new incarnation, and without a vote until it has copied everything. A single member refuses to
+ *       start.
  * </ol>
  *
- * <p>Tests omit one step of this proof at a time. The method of distinguishing a crash from corruption follows Alagappan et
- * al., <cite>Protocol-Aware Recovery for Consensus-Based Storage</cite> (FAST 2018).
+ * <p>Tests omit one step of this proof at a time. The method of distinguishing a crash from corruption follows
+ * Alagappan et al., <cite>Protocol-Aware Recovery for Consensus-Based Storage</cite> (FAST 2018).
  */
 @NullMarked
 package io.quorate.embedded.log;

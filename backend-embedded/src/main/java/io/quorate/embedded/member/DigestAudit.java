@@ -9,12 +9,13 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
- * Compares the digests that all members have of their state, at every index that is a multiple of {@value #INTERVAL}. The leader does so.
+ * Compares the digests that all members have of their state, at every index that is a multiple of {@value #INTERVAL}.
+ * The leader does so.
  *
- * <p>Members that have applied the same records have the same digest, or one of them is wrong and must stop. The digest of a quorum of
- * voters is right, whether the leader is part of it or not; members that do not vote decide nothing. If members differ and no quorum
- * agrees for a while, because too few members run, the members that differ from the leader stop, and keep their data. Confined to the
- * member's thread.
+ * <p>Members that have applied the same records have the same digest, or one of them is wrong and must stop. The digest
+ * of a quorum of voters is right, whether the leader is part of it or not; members that do not vote decide nothing. If
+ * members differ and no quorum agrees for a while, because too few members run, the members that differ from the leader
+ * stop, and keep their data. Confined to the member's thread.
  */
 final class DigestAudit {
 
@@ -34,8 +35,9 @@ final class DigestAudit {
     private final Map<Long, Tally> tallies = new LinkedHashMap<>();
 
     /**
-     * Creates an audit for one leadership, by the member {@code self}. {@code voters} returns the members that form quorums, and {@code
-     * verdicts} gets each member that differs, perhaps the leader itself, with the digest that it should have.
+     * Creates an audit for one leadership, by the member {@code self}. {@code voters} returns the members that form
+     * quorums, and {@code verdicts} gets each member that differs, perhaps the leader itself, with the digest that it
+     * should have.
      */
     DigestAudit(int self, Supplier<Set<Integer>> voters, BiConsumer<Integer, PeerMessage.Diverged> verdicts) {
         this.self = self;

@@ -18,19 +18,21 @@ import org.slf4j.Logger;
 /**
  * Protects the ensemble from a member whose disk is nearly full, full, stalls or is too slow.
  *
- * <p>A follower with little space reports that to its leader at each tick. If a quorum of the members that follow the leader has room,
- * writes continue, and the leader allows the others to stand aside. They keep serving their sessions, which may have no other member,
- * until their reserve is exhausted. Then they leave, and return when they have room or are needed. A leader with little space hands over to a
- * follower with room. If no quorum has room, all stay, and the leader announces that writes which need space are refused. Reads and
- * deletions continue, and {@link Retention} turns the deletions into free space.
+ * <p>A follower with little space reports that to its leader at each tick. If a quorum of the members that follow the
+ * leader has room, writes continue, and the leader allows the others to stand aside. They keep serving their sessions,
+ * which may have no other member, until their reserve is exhausted. Then they leave, and return when they have room or
+ * are needed. A leader with little space hands over to a follower with room. If no quorum has room, all stay, and the
+ * leader announces that writes which need space are refused. Reads and deletions continue, and {@link Retention} turns
+ * the deletions into free space.
  *
- * <p>Each announcement holds for a few ticks and is repeated, so that writes resume soon after an operator has freed space. A member
- * whose disk is full or stalls closes its connections, because it can acknowledge nothing. Its followers notice at once and elect another
- * leader.
+ * <p>Each announcement holds for a few ticks and is repeated, so that writes resume soon after an operator has freed
+ * space. A member whose disk is full or stalls closes its connections, because it can acknowledge nothing. Its
+ * followers notice at once and elect another leader.
  *
- * <p>A follower whose disk is slower than the writes of the ensemble also leaves when too many records wait for it. It then gets no more
- * records before its storage has settled, and receives the missing ones in one piece. If it stopped reading instead, it would also miss
- * the heartbeats. A leader proposes nothing while too many records wait for its own disk.
+ * <p>A follower whose disk is slower than the writes of the ensemble also leaves when too many records wait for it. It
+ * then gets no more records before its storage has settled, and receives the missing ones in one piece. If it stopped
+ * reading instead, it would also miss the heartbeats. A leader proposes nothing while too many records wait for its own
+ * disk.
  *
  * <p>Confined to the member's thread.
  */
@@ -41,7 +43,10 @@ final class DiskGuard {
     /** How long a word holds. */
     private static final int WORD_TICKS = 5;
 
-    /** The records that the storage is to append and that are not durable yet. They take memory, which a slow disk would let grow without a limit. */
+    /**
+     * The records that the storage is to append and that are not durable yet. They take memory, which a slow disk would
+     * let grow without a limit.
+     */
     static final class Backlog {
 
         /** The estimated memory of a record besides its payload. */

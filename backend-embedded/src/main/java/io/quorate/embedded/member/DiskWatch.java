@@ -11,8 +11,9 @@ import org.slf4j.Logger;
 /**
  * Watches how long a member's disk takes and how much room it has. Fed by the storage's thread, asked by the member's.
  *
- * <p>An operation that takes longer than the limit is slow: it is told once in a while. One that takes three times as long, or
- * has been under way for that long, means that the disk stalls: a member that leads should leave that to another.
+ * <p>An operation that takes longer than the limit is slow: it is told once in a while. One that takes three times as
+ * long, or has been under way for that long, means that the disk stalls: a member that leads should leave that to
+ * another.
  */
 final class DiskWatch {
 

@@ -110,7 +110,10 @@ class DurableRecovery {
         return new MemberStore.Recovered(found.outline().state(), state, records, found.damage());
     }
 
-    /** Adds the members with which the ensemble began, unless the roster names others. The configuration may have the present ones. */
+    /**
+     * Adds the members with which the ensemble began, unless the roster names others. The configuration may have the
+     * present ones.
+     */
     Roster complete(Roster roster) {
         if (!roster.members().members().isEmpty() || ensemble.initialMembers() == ensemble.countedMembers()) {
             return roster;

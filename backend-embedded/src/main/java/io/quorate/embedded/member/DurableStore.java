@@ -31,10 +31,10 @@ import org.slf4j.Logger;
 /**
  * Keeps a member's data in a directory.
  *
- * <p>It has no thread of its own. Its {@link Runner} calls {@link #take} and {@link #perform} alternately. Each round takes all waiting
- * tasks, appends their records, makes them durable by one fsync, and then reports them. Other threads write snapshots and read them
- * back, so that appends need not wait. After a failure the store writes nothing more: only recovery at the next start can tell
- * which records are durable.
+ * <p>It has no thread of its own. Its {@link Runner} calls {@link #take} and {@link #perform} alternately. Each round
+ * takes all waiting tasks, appends their records, makes them durable by one fsync, and then reports them. Other threads
+ * write snapshots and read them back, so that appends need not wait. After a failure the store writes nothing more:
+ * only recovery at the next start can tell which records are durable.
  */
 final class DurableStore implements MemberStore {
 
@@ -80,7 +80,9 @@ final class DurableStore implements MemberStore {
     /** Runs a store, on threads or step by step in a simulation. */
     interface Runner {
 
-        /** Begins to call {@link #take} and {@link #perform} on one thread, the storage's, until the store has ended. */
+        /**
+         * Begins to call {@link #take} and {@link #perform} on one thread, the storage's, until the store has ended.
+         */
         void begin(DurableStore store);
 
         /** Called by any thread after it has added a task. */
@@ -268,7 +270,9 @@ final class DurableStore implements MemberStore {
         offer(() -> writeBeside(snapshot, lastPart, true, writer -> publish(writer, baseIndex)));
     }
 
-    /** Lets another thread write a part. {@code then} runs on the storage's thread, unless the snapshot is abandoned. */
+    /**
+     * Lets another thread write a part. {@code then} runs on the storage's thread, unless the snapshot is abandoned.
+     */
     private void writeBeside(Snapshot snapshot, List<byte[]> part, boolean isLast, Consumer<SnapshotWriter> then)
             throws IOException {
         if (snapshot.equals(discarded)) {
@@ -315,7 +319,10 @@ final class DurableStore implements MemberStore {
         }
     }
 
-    /** Deletes the unpublished snapshot, if there is one. The member learns of that in answer to its present or next part. */
+    /**
+     * Deletes the unpublished snapshot, if there is one. The member learns of that in answer to its present or next
+     * part.
+     */
     private void discardOwn() throws InterruptedIOException {
         SnapshotWriter writer = own;
         if (writer == null) {
@@ -447,7 +454,10 @@ final class DurableStore implements MemberStore {
         return closed;
     }
 
-    /** Returns whether the taken tasks wait for space on the disk. The runner calls {@link #perform} again after a while. */
+    /**
+     * Returns whether the taken tasks wait for space on the disk. The runner calls {@link #perform} again after a
+     * while.
+     */
     boolean waitsForRoom() {
         return waiting && !closed;
     }

@@ -19,13 +19,13 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The directory of an ensemble whose members live in one process: it says which ensemble this is, and which members have
- * taken part in it.
+ * The directory of an ensemble whose members live in one process: it says which ensemble this is, and which members
+ * have taken part in it.
  *
- * <p>The file {@code ensemble} has one line: a format version, the cluster id, and the number of members. A member that may
- * have acknowledged something has left a file {@code started-N}: if its own directory is empty all the same, its data was
- * lost. The directory is claimed by the first member that is started, and given up by {@link #close}. Thread-safe; every
- * method may block on the disk.
+ * <p>The file {@code ensemble} has one line: a format version, the cluster id, and the number of members. A member that
+ * may have acknowledged something has left a file {@code started-N}: if its own directory is empty all the same, its
+ * data was lost. The directory is claimed by the first member that is started, and given up by {@link #close}.
+ * Thread-safe; every method may block on the disk.
  */
 public final class EnsembleDirectory implements Closeable {
 
@@ -38,7 +38,10 @@ public final class EnsembleDirectory implements Closeable {
     /** The name of an empty file. It exists once the log has another list of members than the ensemble began with. */
     private static final String CHANGED = "members-changed";
 
-    /** The prefix of an empty file. It exists once the log has made the member whose id follows the only voter, until another one votes. */
+    /**
+     * The prefix of an empty file. It exists once the log has made the member whose id follows the only voter, until
+     * another one votes.
+     */
     private static final String ALONE = "votes-alone-";
 
     /** The version of a UUID that is derived from a name. An ensemble in one process has a random id instead. */
@@ -65,8 +68,8 @@ public final class EnsembleDirectory implements Closeable {
      * @param disks where it is
      * @param members how many members the ensemble has
      * @param newClusterId names an ensemble that is created
-     * @param emptyIsNew whether the empty directory of a member that was never started here is its beginning, and not the loss of its
-     *     data; asked when the member opens its directory
+     * @param emptyIsNew whether the empty directory of a member that was never started here is its beginning, and not
+     *     the loss of its data; asked when the member opens its directory
      */
     public EnsembleDirectory(
             EnsembleDisks disks, int members, Supplier<UUID> newClusterId, BooleanSupplier emptyIsNew) {
@@ -87,8 +90,8 @@ public final class EnsembleDirectory implements Closeable {
     }
 
     /**
-     * Returns the directory of a member in a process of its own; it is not opened. Once the member has used it, the directory says how
-     * many members the ensemble began with, whatever the configuration names.
+     * Returns the directory of a member in a process of its own; it is not opened. Once the member has used it, the
+     * directory says how many members the ensemble began with, whatever the configuration names.
      *
      * @param members how many members the configuration names
      * @param clusterId derived from the name of the cluster
@@ -259,7 +262,10 @@ public final class EnsembleDirectory implements Closeable {
         mark(CHANGED, true);
     }
 
-    /** Returns whether no other member votes, so that none has a copy that could replace this one's; the directory must be open. */
+    /**
+     * Returns whether no other member votes, so that none has a copy that could replace this one's; the directory must
+     * be open.
+     */
     boolean isOnlyVoter(int id) throws IOException {
         return has(ALONE + id) || (initialMembers() == 1 && !has(CHANGED));
     }
@@ -280,8 +286,9 @@ public final class EnsembleDirectory implements Closeable {
     }
 
     /**
-     * Checks that no other member has left anything here; for a directory that is one member's alone, which must be open. Under
-     * another id an empty log would look like a beginning, and what the directory's own member has acknowledged would be forgotten.
+     * Checks that no other member has left anything here; for a directory that is one member's alone, which must be
+     * open. Under another id an empty log would look like a beginning, and what the directory's own member has
+     * acknowledged would be forgotten.
      *
      * @throws EnsembleMismatchException if another one has
      */

@@ -11,18 +11,20 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Drives the members of one process and the sessions that they serve, on its own thread and on threads that wait for a result.
+ * Drives the members of one process and the sessions that they serve, on its own thread and on threads that wait for a
+ * result.
  *
- * <p>The thread that holds the loop's lock does the work. A thread that has made work and waits for the outcome {@linkplain #help
- * helps}: if the lock is free, it does all waiting work, also that of others, and wakes no other thread (Hendler, Incze, Shavit,
- * Tzafrir: "Flat Combining and the Synchronization-Parallelism Tradeoff", SPAA 2010). A thread that does not wait {@linkplain
- * #wakeUp wakes} the loop's thread, which also lets the time pass.
+ * <p>The thread that holds the loop's lock does the work. A thread that has made work and waits for the outcome
+ * {@linkplain #help helps}: if the lock is free, it does all waiting work, also that of others, and wakes no other
+ * thread (Hendler, Incze, Shavit, Tzafrir: "Flat Combining and the Synchronization-Parallelism Tradeoff", SPAA 2010). A
+ * thread that does not wait {@linkplain #wakeUp wakes} the loop's thread, which also lets the time pass.
  *
- * <p>A thread that is about to make more work {@linkplain #promiseHelp promises} to help afterwards. Until then the work gathers, and
- * one running thread does all of it, instead of a thread that is woken for each piece. A promise expires after a moment, because
- * the thread may be delayed.
+ * <p>A thread that is about to make more work {@linkplain #promiseHelp promises} to help afterwards. Until then the
+ * work gathers, and one running thread does all of it, instead of a thread that is woken for each piece. A promise
+ * expires after a moment, because the thread may be delayed.
  *
- * <p>No work is lost between them: a thread signals after it has made work, and the lock holder checks for a signal after unlocking.
+ * <p>No work is lost between them: a thread signals after it has made work, and the lock holder checks for a signal
+ * after unlocking.
  *
  * <p>The loop does not catch up on missed ticks. Time in which the members could not act proves nothing.
  */
@@ -33,13 +35,19 @@ public final class EnsembleLoop implements Runnable, Driving {
     /** How often a helper looks for more work before it leaves the rest to the loop's thread. */
     private static final int HELPING_ROUNDS = 64;
 
-    /** How often the thread, or a helper that must not stay away for long, looks for more work before it looks at the time. */
+    /**
+     * How often the thread, or a helper that must not stay away for long, looks for more work before it looks at the
+     * time.
+     */
     private static final int ROUNDS_PER_LOOK = 4;
 
     /** How long the thread leaves background work to helpers. */
     private static final long BACKGROUND_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    /** How much earlier than the thread's next wake-up a timer must be due to wake the thread. Two readings of the clock always differ. */
+    /**
+     * How much earlier than the thread's next wake-up a timer must be due to wake the thread. Two readings of the clock
+     * always differ.
+     */
     private static final long TIMER_SLACK_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
 
     /** How long other threads rely on a promise to help. */
@@ -150,8 +158,8 @@ public final class EnsembleLoop implements Runnable, Driving {
     }
 
     /**
-     * Promises that a thread of this process will {@linkplain #helpAsPromised help} as soon as it has finished its present task. Called by
-     * any thread.
+     * Promises that a thread of this process will {@linkplain #helpAsPromised help} as soon as it has finished its
+     * present task. Called by any thread.
      */
     @Override
     public void promiseHelp() {
@@ -164,7 +172,10 @@ public final class EnsembleLoop implements Runnable, Driving {
         help(HELPING_ROUNDS, true);
     }
 
-    /** Keeps the promise of a thread that has other duties: helps for a few rounds and leaves the rest to the loop's thread. */
+    /**
+     * Keeps the promise of a thread that has other duties: helps for a few rounds and leaves the rest to the loop's
+     * thread.
+     */
     @Override
     public void helpBriefly() {
         promisedUntil = monotonicNanos.getAsLong();
@@ -202,7 +213,10 @@ public final class EnsembleLoop implements Runnable, Driving {
         }
     }
 
-    /** Does the work, and lets a tick pass if one is due. Returns whether the thread may sleep until its planned wake-up. */
+    /**
+     * Does the work, and lets a tick pass if one is due. Returns whether the thread may sleep until its planned
+     * wake-up.
+     */
     private boolean drive(int rounds, boolean untilPromised) {
         boolean idle = runUntilIdle(rounds, untilPromised);
         long now = monotonicNanos.getAsLong();
@@ -232,7 +246,10 @@ public final class EnsembleLoop implements Runnable, Driving {
         }
     }
 
-    /** Nothing may end the loop's thread, or keep a caller that helps from its result: all members and sessions depend on it. */
+    /**
+     * Nothing may end the loop's thread, or keep a caller that helps from its result: all members and sessions depend
+     * on it.
+     */
     private void goOnAfter(Throwable failure) {
         try {
             log.error("{} continues after a failure", thread.getName(), failure);
@@ -242,8 +259,8 @@ public final class EnsembleLoop implements Runnable, Driving {
     }
 
     /**
-     * Does a piece of background work on the loop's thread unless helpers have done some. After other work the thread pauses for a
-     * moment, because a caller that finds the lock taken has to wait for another thread.
+     * Does a piece of background work on the loop's thread unless helpers have done some. After other work the thread
+     * pauses for a moment, because a caller that finds the lock taken has to wait for another thread.
      *
      * @return the longest time that the thread may sleep afterwards, in nanoseconds
      */

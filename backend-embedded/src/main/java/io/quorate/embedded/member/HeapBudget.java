@@ -3,11 +3,11 @@ package io.quorate.embedded.member;
 /**
  * Divides the heap of a member among the things that clients can make grow.
  *
- * <p>The state costs several times its own size. At worst a leader keeps, beside the state, the nodes that changed while its disk wrote a part of a
- * snapshot, the parts of all {@link Transfers}, and the proposals that wait for slow members, which all connections share.
- * A member without a disk keeps its snapshots and its log instead.
- * A follower that receives a snapshot keeps the former state, the content and the new state.
- * The rest is for requests, connections and the application.
+ * <p>The state costs several times its own size. At worst a leader keeps, beside the state, the nodes that changed
+ * while its disk wrote a part of a snapshot, the parts of all {@link Transfers}, and the proposals that wait for slow
+ * members, which all connections share. A member without a disk keeps its snapshots and its log instead. A follower
+ * that receives a snapshot keeps the former state, the content and the new state. The rest is for requests, connections
+ * and the application.
  */
 public record HeapBudget(long heapBytes) {
 
@@ -22,7 +22,10 @@ public record HeapBudget(long heapBytes) {
         return heapBytes / 8;
     }
 
-    /** Returns how much the connections of a ZooKeeper port may take together. One array must be able to hold half of it. */
+    /**
+     * Returns how much the connections of a ZooKeeper port may take together. One array must be able to hold half of
+     * it.
+     */
     public long portBytes() {
         return Math.min(1L << 30, heapBytes / 8);
     }
@@ -37,17 +40,24 @@ public record HeapBudget(long heapBytes) {
         return heapBytes / 4096;
     }
 
-    /** Returns how many bytes a leader proposes at a time, if they are of several writes: each connection encodes them again. */
+    /**
+     * Returns how many bytes a leader proposes at a time, if they are of several writes: each connection encodes them
+     * again.
+     */
     long batchBytes() {
         return Math.min(MAX_BATCH_BYTES, heapBytes / 256);
     }
 
-    /** Returns how many bytes of records may wait for the disk; more than a leader proposes before they are committed. */
+    /**
+     * Returns how many bytes of records may wait for the disk; more than a leader proposes before they are committed.
+     */
     long backlogBytes() {
         return Math.min(MAX_QUEUE_BYTES, heapBytes / 8);
     }
 
-    /** Returns how many bytes of proposals may wait for a member that catches up; as many as its connection can queue. */
+    /**
+     * Returns how many bytes of proposals may wait for a member that catches up; as many as its connection can queue.
+     */
     long heldBackBytes() {
         return Math.min(4 * MAX_QUEUE_BYTES, heapBytes / 8);
     }
@@ -57,7 +67,10 @@ public record HeapBudget(long heapBytes) {
         return Math.min(MAX_QUEUE_BYTES, heapBytes / 16);
     }
 
-    /** Returns the size of the largest snapshot that a member receives. It holds the content, the new state and the former one. */
+    /**
+     * Returns the size of the largest snapshot that a member receives. It holds the content, the new state and the
+     * former one.
+     */
     long receivedBytes() {
         return Math.max(MAX_BATCH_BYTES, heapBytes / 4);
     }
@@ -67,7 +80,10 @@ public record HeapBudget(long heapBytes) {
         return Math.max(MIN_WAITING_REQUESTS, heapBytes / 2048);
     }
 
-    /** Returns how many bytes of writes may wait: at a leader for their turn, for their commit, or at a client for their results. */
+    /**
+     * Returns how many bytes of writes may wait: at a leader for their turn, for their commit, or at a client for their
+     * results.
+     */
     public long queueBytes() {
         return Math.min(MAX_QUEUE_BYTES, heapBytes / 16);
     }

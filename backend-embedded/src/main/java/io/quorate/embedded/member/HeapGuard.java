@@ -10,9 +10,10 @@ import org.slf4j.Logger;
 /**
  * Keeps the state within what the smallest heap of all members can hold.
  *
- * <p>Each follower reports its limit to the leader together with the room on its disk. The leader refuses writes that would exceed the smallest
- * limit, and reports that limit to all, so that each member can warn before writes are refused. Since the limit is told and not stored, a
- * leader that has just been elected knows the limit that the former leader told it, and the limits of the members that follow it.
+ * <p>Each follower reports its limit to the leader together with the room on its disk. The leader refuses writes that
+ * would exceed the smallest limit, and reports that limit to all, so that each member can warn before writes are
+ * refused. Since the limit is told and not stored, a leader that has just been elected knows the limit that the former
+ * leader told it, and the limits of the members that follow it.
  *
  * <p>Confined to the member's thread.
  */
@@ -55,7 +56,10 @@ final class HeapGuard {
         maxProposedBytes = Math.min(member.settings.heap().queueBytes(), smallest.bytes() / 2);
     }
 
-    /** Returns how many bytes a leader may propose before they are committed: each member has to queue them for its disk. */
+    /**
+     * Returns how many bytes a leader may propose before they are committed: each member has to queue them for its
+     * disk.
+     */
     long maxProposedBytes() {
         return maxProposedBytes;
     }

@@ -4,8 +4,8 @@ import io.quorate.embedded.zab.Event;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Tasks for the member's thread in their order, mostly the results of storage operations. Any thread adds tasks; the member's thread runs
- * them.
+ * Tasks for the member's thread in their order, mostly the results of storage operations. Any thread adds tasks; the
+ * member's thread runs them.
  */
 final class Inbox implements MemberStore.Listener {
 
@@ -20,7 +20,10 @@ final class Inbox implements MemberStore.Listener {
         this.release = member::onStoreClosed;
     }
 
-    /** Runs all tasks; returns whether there were any. A member that has halted only waits for the release of its storage. */
+    /**
+     * Runs all tasks; returns whether there were any. A member that has halted only waits for the release of its
+     * storage.
+     */
     boolean drain() {
         boolean worked = false;
         for (Runnable next = tasks.poll(); next != null; next = tasks.poll()) {

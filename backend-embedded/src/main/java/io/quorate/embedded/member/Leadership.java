@@ -28,8 +28,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The duties of a member that leads an epoch: it validates requests and proposes them, confirms rounds, and ends silent sessions. Dropped
- * with all it remembers when the leadership ends.
+ * The duties of a member that leads an epoch: it validates requests and proposes them, confirms rounds, and ends silent
+ * sessions. Dropped with all it remembers when the leadership ends.
  */
 final class Leadership {
 
@@ -72,7 +72,9 @@ final class Leadership {
     private final ArrayDeque<Addressed<PeerMessage.ChangeMembers>> changes = new ArrayDeque<>();
     private final List<Addressed<PeerMessage.AskRound>> asked = new ArrayList<>();
 
-    /** Answers that are true only if no other member led when they were given. They wait for a round that proves that. */
+    /**
+     * Answers that are true only if no other member led when they were given. They wait for a round that proves that.
+     */
     private List<Addressed<PeerMessage>> unproven = new ArrayList<>();
 
     /** The answers that wait for each round under way. */
@@ -87,7 +89,9 @@ final class Leadership {
     /** Whether the last request came from a port. */
     private boolean portsTurn;
 
-    /** The sessions whose signs of life are not noted yet. They share one reading of the clock, after their messages. */
+    /**
+     * The sessions whose signs of life are not noted yet. They share one reading of the clock, after their messages.
+     */
     private long[] heard = new long[16];
 
     private int heardCount;
@@ -98,7 +102,9 @@ final class Leadership {
     /** The last index that was applied at {@link #markedNanos}. */
     private long markedIndex;
 
-    /** The last index that was applied one interval before that. Containers that have been empty since then are removed. */
+    /**
+     * The last index that was applied one interval before that. Containers that have been empty since then are removed.
+     */
     private long emptyIndex;
 
     private long markedNanos;
@@ -196,8 +202,9 @@ final class Leadership {
     }
 
     /**
-     * Disconnects the members with the most waiting requests until the rest is within the limit. Releases, refusals and changes of members
-     * take no part of {@link #maxBytes}. The members repeat their requests when they have joined again.
+     * Disconnects the members with the most waiting requests until the rest is within the limit. Releases, refusals and
+     * changes of members take no part of {@link #maxBytes}. The members repeat their requests when they have joined
+     * again.
      */
     private void limitWaiting() {
         while (requests.size() + changes.size() > member.settings.heap().waitingRequests()) {
@@ -396,7 +403,10 @@ final class Leadership {
         return true;
     }
 
-    /** Removes the next request. The members' own clients and those of ports take turns, until the time of the latter is over. */
+    /**
+     * Removes the next request. The members' own clients and those of ports take turns, until the time of the latter is
+     * over.
+     */
     private @Nullable Incoming takeNext(long portUntil) {
         portsTurn = !portRequests.isEmpty()
                 && (!portsTurn || requests.isEmpty())

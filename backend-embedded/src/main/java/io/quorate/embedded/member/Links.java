@@ -130,9 +130,9 @@ final class Links {
     }
 
     /**
-     * Sends a message after those that are held back. Heartbeats and votes do not wait, because the store may need longer than a
-     * follower tolerates silence. They never overtake messages that were sent before the first reserved place; {@link PeerMessage#isUrgent} says why
-     * they may overtake the others.
+     * Sends a message after those that are held back. Heartbeats and votes do not wait, because the store may need
+     * longer than a follower tolerates silence. They never overtake messages that were sent before the first reserved
+     * place; {@link PeerMessage#isUrgent} says why they may overtake the others.
      */
     void send(long connection, PeerMessage message) {
         HeldBack held = heldBack.get(connection);

@@ -26,7 +26,10 @@ final class LogTail {
         return base.index() + records.size();
     }
 
-    /** Returns the size of all payloads that were added since the log began at a snapshot, those that were dropped included. */
+    /**
+     * Returns the size of all payloads that were added since the log began at a snapshot, those that were dropped
+     * included.
+     */
     long appendedBytes() {
         return appendedBytes;
     }

@@ -21,8 +21,9 @@ import org.slf4j.Logger;
 /**
  * One member of an ensemble, for one life: from the recovery of its storage to its stop, its death or its halt.
  *
- * <p>All methods are called by one thread, which calls {@link #runOnce} as long as that returns true and again when the wake-up
- * was called, and {@link #tick} at the pace that its protocol's times are counted in. The package comment shows the loop.
+ * <p>All methods are called by one thread, which calls {@link #runOnce} as long as that returns true and again when the
+ * wake-up was called, and {@link #tick} at the pace that its protocol's times are counted in. The package comment shows
+ * the loop.
  */
 public final class Member {
 
@@ -105,10 +106,11 @@ public final class Member {
     }
 
     /**
-     * Returns what an operator should do something about, although the member runs; one sentence or more for each cause.
+     * Returns what an operator should do something about, although the member runs; one sentence or more for each
+     * cause.
      *
-     * <p>Each alert is derived from its cause, so that it ends with it. Damaged files are the exception: an operator should inspect them,
-     * so that this alert lasts as long as the member runs.
+     * <p>Each alert is derived from its cause, so that it ends with it. Damaged files are the exception: an operator
+     * should inspect them, so that this alert lasts as long as the member runs.
      */
     public List<String> alerts() {
         List<Optional<String>> causes = life == Life.HALTED
@@ -159,7 +161,10 @@ public final class Member {
         return life == Life.RUNNING && serving.isServing();
     }
 
-    /** Returns whether it takes part and reaches a quorum, so that it serves or may come to, should no other member come. */
+    /**
+     * Returns whether it takes part and reaches a quorum, so that it serves or may come to, should no other member
+     * come.
+     */
     public boolean mayServe() {
         return life == Life.RUNNING
                 && members.voters().stream()
@@ -263,7 +268,10 @@ public final class Member {
         return serving;
     }
 
-    /** Returns how many bytes of state the members can hold, as far as this one knows; {@link StateMachine#totalBytes} counts them. */
+    /**
+     * Returns how many bytes of state the members can hold, as far as this one knows; {@link StateMachine#totalBytes}
+     * counts them.
+     */
     public long stateLimit() {
         return heap.smallest().bytes();
     }
@@ -337,8 +345,8 @@ public final class Member {
     }
 
     /**
-     * Does a small piece of background work; returns whether there is more. The driver calls this regularly, also while there is other
-     * work.
+     * Does a small piece of background work; returns whether there is more. The driver calls this regularly, also while
+     * there is other work.
      */
     public boolean runInBackground() {
         if (!protocol.isRunning() || life.isOver() || life == Life.CLOSING) {

@@ -7,8 +7,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The place of a member in the ensemble of one process: what stays while lives of the member come and go. Confined to the
- * thread of the members.
+ * The place of a member in the ensemble of one process: what stays while lives of the member come and go. Confined to
+ * the thread of the members.
  */
 public final class MemberSlot {
 
@@ -25,8 +25,8 @@ public final class MemberSlot {
      * Creates a slot without a running member.
      *
      * @param directory where the ensemble keeps its data, or {@code null} for in memory
-     * @param slowDiskNanos how long making records durable may take before it is told of; a leader leaves its seat at three
-     *     times as much
+     * @param slowDiskNanos how long making records durable may take before it is told of; a leader leaves its seat at
+     *     three times as much
      * @param driving what a storage's thread helps once it has told what is durable
      */
     public MemberSlot(int id, @Nullable EnsembleDirectory directory, long slowDiskNanos, Driving driving) {
@@ -70,8 +70,9 @@ public final class MemberSlot {
     }
 
     /**
-     * A number for a disk that begins. It must differ from that of any other disk of the member, also if two machines were given the
-     * same time: so the life of the member, which is drawn at random where members have processes of their own, is a part of it.
+     * A number for a disk that begins. It must differ from that of any other disk of the member, also if two machines
+     * were given the same time: so the life of the member, which is drawn at random where members have processes of
+     * their own, is a part of it.
      */
     private static long newDisk(MemberSettings settings) {
         long life = settings.zab().incarnation() & ((1L << LIFE_BITS) - 1);

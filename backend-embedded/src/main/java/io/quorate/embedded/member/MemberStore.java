@@ -14,8 +14,9 @@ import java.util.function.Consumer;
 /**
  * Where a member keeps what must survive it, for one life of the member.
  *
- * <p>Operations take effect in the order of the calls; no call blocks. One that finds no room waits for some, and those behind
- * it wait with it. None is ever dropped unless the storage fails, which it reports once, or is closed while it waits for room.
+ * <p>Operations take effect in the order of the calls; no call blocks. One that finds no room waits for some, and those
+ * behind it wait with it. None is ever dropped unless the storage fails, which it reports once, or is closed while it
+ * waits for room.
  */
 public interface MemberStore {
 
@@ -25,7 +26,8 @@ public interface MemberStore {
      * @param state the outline
      * @param machine the state that the snapshot holds, an empty one if there is none
      * @param records all records after the snapshot
-     * @param damage which files were found damaged and set aside; an operator should inspect them, also after the member votes again
+     * @param damage which files were found damaged and set aside; an operator should inspect them, also after the
+     *     member votes again
      */
     record Recovered(DurableState state, StateMachine machine, List<LogRecord> records, Optional<String> damage) {}
 
@@ -85,15 +87,15 @@ public interface MemberStore {
     void install(long generation, Received snapshot);
 
     /**
-     * Writes a part of a snapshot of the member's own state; ends with {@link Listener#snapshotPartWritten} or {@link
-     * Listener#snapshotAbandoned}. Wait for that before you pass the next part. Pass no more parts of a snapshot that was abandoned, or that
-     * began before an {@link #install}.
+     * Writes a part of a snapshot of the member's own state; ends with {@link Listener#snapshotPartWritten} or
+     * {@link Listener#snapshotAbandoned}. Wait for that before you pass the next part. Pass no more parts of a snapshot
+     * that was abandoned, or that began before an {@link #install}.
      */
     void addToSnapshot(LogPoint point, long digest, List<byte[]> part);
 
     /**
-     * Writes the last or only part of such a snapshot, keeps the snapshot, and drops the records up to {@code baseIndex}, which is not before
-     * the last snapshot.
+     * Writes the last or only part of such a snapshot, keeps the snapshot, and drops the records up to
+     * {@code baseIndex}, which is not before the last snapshot.
      */
     void keepSnapshot(LogPoint point, long digest, long baseIndex, List<byte[]> lastPart);
 
@@ -106,19 +108,23 @@ public interface MemberStore {
     void readSnapshot(LogPoint point, long position, long maxBytes, Consumer<Optional<SnapshotPart>> reader);
 
     /**
-     * Reads the first records with indexes in {@code [from, to]}, or finds that it lacks some by now; {@code reader} runs on any thread.
+     * Reads the first records with indexes in {@code [from, to]}, or finds that it lacks some by now; {@code reader}
+     * runs on any thread.
      *
      * @param maxBytes about how much it may read from a disk; the result has at least one record
      */
     void readRecords(long from, long to, long maxBytes, Consumer<Optional<List<LogRecord>>> reader);
 
     /**
-     * Asks the store to keep the snapshots from an index on and the records after it, which are being sent, unless its disk space is low.
-     * {@link Long#MAX_VALUE} ends the request.
+     * Asks the store to keep the snapshots from an index on and the records after it, which are being sent, unless its
+     * disk space is low. {@link Long#MAX_VALUE} ends the request.
      */
     default void retainFrom(long index) {}
 
-    /** Returns the index from which a snapshot would free disk space that the store needs, or {@link Long#MAX_VALUE}; any thread, at once. */
+    /**
+     * Returns the index from which a snapshot would free disk space that the store needs, or {@link Long#MAX_VALUE};
+     * any thread, at once.
+     */
     default long snapshotWantedAt() {
         return Long.MAX_VALUE;
     }

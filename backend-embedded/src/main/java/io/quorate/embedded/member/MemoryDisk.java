@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A disk that is only memory: it survives its member and not the process. Everything is done at once. Confined to the thread
- * of the member.
+ * A disk that is only memory: it survives its member and not the process. Everything is done at once. Confined to the
+ * thread of the member.
  */
 final class MemoryDisk implements MemberStore {
 

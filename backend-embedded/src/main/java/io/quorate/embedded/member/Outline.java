@@ -10,7 +10,10 @@ import io.quorate.embedded.zab.Roster;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Summarizes the content of a storage for the protocol. It changes only after an operation that a power cut cannot undo. */
+/**
+ * Summarizes the content of a storage for the protocol. It changes only after an operation that a power cut cannot
+ * undo.
+ */
 final class Outline {
 
     private EpochPromise promise;

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The requests of ZooKeeper clients that wait for the leader. They do not take the room of the members' own clients.
  *
- * <p>The sessions take turns, so that a session with many expensive requests delays another one by a single request. The requests of one
- * session keep their order. Confined to the member's thread.
+ * <p>The sessions take turns, so that a session with many expensive requests delays another one by a single request.
+ * The requests of one session keep their order. Confined to the member's thread.
  *
  * @param <R> a request with its origin
  */
@@ -49,8 +49,8 @@ final class PortRequests<R> {
     }
 
     /**
-     * Returns why a request is refused, or {@code null} if there is room. After a refused batch, all later ones of its connection are refused
-     * too, because they must not take effect without it.
+     * Returns why a request is refused, or {@code null} if there is room. After a refused batch, all later ones of its
+     * connection are refused too, because they must not take effect without it.
      */
     @Nullable
     Result refusal(Request request, long weight) {

@@ -21,8 +21,8 @@ import java.util.Set;
 import org.slf4j.Logger;
 
 /**
- * Runs the protocol core of a member: collects its events, lets it handle them in steps, and carries out what a step asks for, such as
- * sending, storing and applying.
+ * Runs the protocol core of a member: collects its events, lets it handle them in steps, and carries out what a step
+ * asks for, such as sending, storing and applying.
  */
 final class Protocol implements Effects, Transfers.Host {
 
@@ -92,7 +92,10 @@ final class Protocol implements Effects, Transfers.Host {
         add(new Event.Tick());
     }
 
-    /** Handles all events in one step, so that what they cause shares messages and fsyncs; returns whether there were any. */
+    /**
+     * Handles all events in one step, so that what they cause shares messages and fsyncs; returns whether there were
+     * any.
+     */
     boolean stepAll() {
         if (!running || (events.isEmpty() && !peer.hasProposals())) {
             return false;

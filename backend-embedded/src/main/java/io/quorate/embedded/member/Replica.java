@@ -16,14 +16,15 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's copy of the replicated state, and the records that it has not applied yet. Only the {@link MemberStore} has the older ones. Confined
- * to the member's thread.
+ * A member's copy of the replicated state, and the records that it has not applied yet. Only the {@link MemberStore}
+ * has the older ones. Confined to the member's thread.
  */
 final class Replica {
 
     /**
-     * How many applied records keep their decoded transactions. The members of one process share the records, and the others apply them soon after
-     * the first one. If a log in memory kept them all, the garbage collector would copy them again and again.
+     * How many applied records keep their decoded transactions. The members of one process share the records, and the
+     * others apply them soon after the first one. If a log in memory kept them all, the garbage collector would copy
+     * them again and again.
      */
     static final int DECODED_RECORDS = 2_048;
 
@@ -123,7 +124,10 @@ final class Replica {
         return record.content() instanceof Txn proposed ? proposed : TxnCodec.decode(ByteBuffer.wrap(record.payload()));
     }
 
-    /** Prepares to continue from a received snapshot. The log begins after it at once; the state follows with {@link #installed}. */
+    /**
+     * Prepares to continue from a received snapshot. The log begins after it at once; the state follows with
+     * {@link #installed}.
+     */
     StateMachine install(LogPoint point, List<byte[]> content) {
         StateMachine loaded = load(content, point);
         installing = loaded;
@@ -131,7 +135,10 @@ final class Replica {
         return loaded;
     }
 
-    /** Returns whether the log begins behind a received snapshot that is not durable yet, so that the state is still the former one. */
+    /**
+     * Returns whether the log begins behind a received snapshot that is not durable yet, so that the state is still the
+     * former one.
+     */
     boolean isInstalling() {
         return installing != null;
     }

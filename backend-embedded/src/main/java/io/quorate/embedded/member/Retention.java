@@ -8,10 +8,10 @@ import java.util.function.Consumer;
 /**
  * Decides which old files a {@link DurableStore} keeps.
  *
- * <p>With enough space, it keeps several snapshots and the log since the oldest one. If the space is tight, it keeps the newest verified
- * snapshot and the log after it, and asks for an early snapshot to replace that log. So a member's own files never keep it from
- * working. Files that are being sent to another member stay, unless the space is low. Confined to the storage's thread, except for the two
- * volatile fields.
+ * <p>With enough space, it keeps several snapshots and the log since the oldest one. If the space is tight, it keeps
+ * the newest verified snapshot and the log after it, and asks for an early snapshot to replace that log. So a member's
+ * own files never keep it from working. Files that are being sent to another member stay, unless the space is low.
+ * Confined to the storage's thread, except for the two volatile fields.
  */
 final class Retention {
 

@@ -26,8 +26,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Serves sessions while the member is in the broadcast phase of an epoch, and all members while it leads.
  *
- * <p>The requests of a member reach the leader in their order, over one connection or, at the leader itself, by calls. When the epoch ends, so
- * does everything that depends on it: requests are not answered any more, and the sessions attach again. Confined to the member's thread.
+ * <p>The requests of a member reach the leader in their order, over one connection or, at the leader itself, by calls.
+ * When the epoch ends, so does everything that depends on it: requests are not answered any more, and the sessions
+ * attach again. Confined to the member's thread.
  */
 public final class Serving {
 
@@ -37,7 +38,10 @@ public final class Serving {
         /** A write of the session was applied just now; the state shows its effect and nothing later. */
         void onApplied(long operation, long index, Result result);
 
-        /** The leader has answered a write without a new transaction. The answer is true as soon as the state has reached the index. */
+        /**
+         * The leader has answered a write without a new transaction. The answer is true as soon as the state has
+         * reached the index.
+         */
         void onAnswered(long operation, long index, Result result);
 
         /** The state has reached an index that the session waits for. */
@@ -46,7 +50,10 @@ public final class Serving {
         /** The session has ended in the state of this member. */
         void onGone();
 
-        /** The member does not serve the session any more. It calls no other method, except {@link #onGone} right after this one. */
+        /**
+         * The member does not serve the session any more. It calls no other method, except {@link #onGone} right after
+         * this one.
+         */
         void onDropped();
     }
 
@@ -55,20 +62,26 @@ public final class Serving {
     public interface Reply {
 
         /**
-         * Called at most once, as soon as the answer is true at the member that was asked; never if it stops serving before.
+         * Called at most once, as soon as the answer is true at the member that was asked; never if it stops serving
+         * before.
          *
          * @param index the index of the transaction
          */
         void onReply(long index, Result result);
     }
 
-    /** Observes what a member serves, for clients that are no sessions of this process. Called on the member's thread. */
+    /**
+     * Observes what a member serves, for clients that are no sessions of this process. Called on the member's thread.
+     */
     public interface Observer {
 
         /** Called when a transaction has just been applied, before the requests are answered that wait for it. */
         void onApplied(Txn txn, long index);
 
-        /** Called when the member stops serving, for good or until the next epoch. It does not answer the requests that it has taken. */
+        /**
+         * Called when the member stops serving, for good or until the next epoch. It does not answer the requests that
+         * it has taken.
+         */
         void onEnd();
     }
 
@@ -279,8 +292,8 @@ public final class Serving {
     }
 
     /**
-     * Asks the leader to change the members. The change is complete when {@link Member#members} has its result; ask again if that takes long,
-     * because the leader may have changed.
+     * Asks the leader to change the members. The change is complete when {@link Member#members} has its result; ask
+     * again if that takes long, because the leader may have changed.
      *
      * @param refused gets the reason if the leader refuses the change
      */
@@ -312,7 +325,8 @@ public final class Serving {
     }
 
     /**
-     * Asks the leader for its read index, and a quorum whether it leads. Neither callback runs if the member stops serving before.
+     * Asks the leader for its read index, and a quorum whether it leads. Neither callback runs if the member stops
+     * serving before.
      *
      * @param session the session that gives a sign of life with it, 0 if none; if it has ended, nothing is confirmed
      * @param reader gets the index that a read must show

@@ -9,14 +9,16 @@ import java.util.function.LongConsumer;
 /**
  * Finds the sessions that an established leader has not heard of for their timeout.
  *
- * <p>A leader that was paused, by a garbage collection for example, cannot tell the silence of a client from its own deafness. A pause therefore
- * counts as silence for a short time only, whatever its length. It still counts, so that a leader that pauses again and again ends the sessions
- * of dead clients. A leader that pauses for longer than the election timeout, which is twice that short time, is replaced. So a session ends
- * within two timeouts after the last sign of life, or after the last change of leader if that was later: a new leader begins each timeout
- * again, because it does not know what the former one has heard.
+ * <p>A leader that was paused, by a garbage collection for example, cannot tell the silence of a client from its own
+ * deafness. A pause therefore counts as silence for a short time only, whatever its length. It still counts, so that a
+ * leader that pauses again and again ends the sessions of dead clients. A leader that pauses for longer than the
+ * election timeout, which is twice that short time, is replaced. So a session ends within two timeouts after the last
+ * sign of life, or after the last change of leader if that was later: a new leader begins each timeout again, because
+ * it does not know what the former one has heard.
  *
- * <p>A sign of life only notes the time. A session is looked at when it would end had nothing been heard since it was last looked
- * at, so that idle time costs one look per session and timeout, however many there are. Confined to the member's thread.
+ * <p>A sign of life only notes the time. A session is looked at when it would end had nothing been heard since it was
+ * last looked at, so that idle time costs one look per session and timeout, however many there are. Confined to the
+ * member's thread.
  */
 final class SessionExpiry {
 
@@ -46,7 +48,8 @@ final class SessionExpiry {
     /**
      * Creates it without sessions.
      *
-     * @param deafNanos a leader that did not look for longer than this was paused, and this much of a pause counts as silence
+     * @param deafNanos a leader that did not look for longer than this was paused, and this much of a pause counts as
+     *     silence
      */
     SessionExpiry(long deafNanos, long nowNanos) {
         this.deafNanos = deafNanos;

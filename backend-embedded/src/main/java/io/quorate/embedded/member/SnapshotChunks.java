@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content of a snapshot as the storage keeps it: the chunks that the state was written in, each behind its length. A chunk
- * holds whole records of the state, so that it must come back as it was.
+ * The content of a snapshot as the storage keeps it: the chunks that the state was written in, each behind its length.
+ * A chunk holds whole records of the state, so that it must come back as it was.
  */
 final class SnapshotChunks {
 

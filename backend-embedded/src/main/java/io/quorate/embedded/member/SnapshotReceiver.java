@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 /**
  * Collects the chunks of a snapshot until the protocol asks for them, and limits the heap that a synchronization takes.
  *
- * <p>Only the member's leader may send a snapshot, so there is at most one. If it is too large for the heap, the member stands aside for a
- * while and tries again, because deletions on the other members make the snapshot smaller. Confined to the member's thread.
+ * <p>Only the member's leader may send a snapshot, so there is at most one. If it is too large for the heap, the member
+ * stands aside for a while and tries again, because deletions on the other members make the snapshot smaller. Confined
+ * to the member's thread.
  */
 final class SnapshotReceiver {
 
@@ -35,7 +36,9 @@ final class SnapshotReceiver {
     private long bytes;
     private boolean isComplete;
 
-    /** The size of the messages that the protocol holds until the store has installed a snapshot or truncated the log. */
+    /**
+     * The size of the messages that the protocol holds until the store has installed a snapshot or truncated the log.
+     */
     private long heldBytes;
 
     private boolean isHolding;
@@ -108,7 +111,10 @@ final class SnapshotReceiver {
         heldBytes = 0;
     }
 
-    /** Counts a message of the protocol. If the disk is too slow, the member leaves, and gets the records again when the store has settled. */
+    /**
+     * Counts a message of the protocol. If the disk is too slow, the member leaves, and gets the records again when the
+     * store has settled.
+     */
     void onMessage(long from, PeerMessage message) {
         if (isHolding && !message.isUrgent()) {
             heldBytes += message.weight();

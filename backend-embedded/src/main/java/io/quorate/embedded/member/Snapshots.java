@@ -10,8 +10,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a member takes a snapshot of its own state, and writes it in small pieces while the state changes. The pieces go to the store
- * in parts, so a member with a disk holds one part, and the nodes that change while the store writes it. Confined to the member's thread.
+ * Decides when a member takes a snapshot of its own state, and writes it in small pieces while the state changes. The
+ * pieces go to the store in parts, so a member with a disk holds one part, and the nodes that change while the store
+ * writes it. Confined to the member's thread.
  */
 final class Snapshots {
 
@@ -20,10 +21,15 @@ final class Snapshots {
     /** The chunks go to the store as one part once they reach this size. */
     static final int PART_BYTES = 8 * CHUNK_BYTES;
 
-    /** How much of a snapshot is written at a time. It takes a few microseconds, which may delay a write of a client. */
+    /**
+     * How much of a snapshot is written at a time. It takes a few microseconds, which may delay a write of a client.
+     */
     private static final int PIECE_BYTES = 1024;
 
-    /** How many times the bytes of the log a large state may have before a snapshot is due. The estimate of a state counts its objects, too. */
+    /**
+     * How many times the bytes of the log a large state may have before a snapshot is due. The estimate of a state
+     * counts its objects, too.
+     */
     private static final int STATE_PER_LOG_BYTES = 2;
 
     /** Of a long log between two snapshots, the member keeps only one part in so many. */
@@ -84,7 +90,10 @@ final class Snapshots {
         this.maxLogBytes = settings.heap().logBytes();
     }
 
-    /** Continues from a snapshot that was recovered or received and begins the log. A snapshot that is being written is dropped. */
+    /**
+     * Continues from a snapshot that was recovered or received and begins the log. A snapshot that is being written is
+     * dropped.
+     */
     void restartFrom(LogPoint snapshot) {
         last = new Start(snapshot, 0, replica.state().totalBytes(), 0);
         logBase = snapshot.index();
@@ -92,7 +101,9 @@ final class Snapshots {
         drop();
     }
 
-    /** Writes the next piece, or begins a snapshot if one is due; returns whether another step can follow immediately. */
+    /**
+     * Writes the next piece, or begins a snapshot if one is due; returns whether another step can follow immediately.
+     */
     boolean step(boolean mayBegin) {
         if (replica.isInstalling()) {
             // The log begins behind the received state already, and knows nothing of where this one stands.
@@ -135,14 +146,17 @@ final class Snapshots {
     }
 
     /**
-     * Estimates the heap that a part of the log needs during a recovery, or in a member without a disk. {@link Replica} and the window of
-     * proposals limit the decoded copies of payloads.
+     * Estimates the heap that a part of the log needs during a recovery, or in a member without a disk. {@link Replica}
+     * and the window of proposals limit the decoded copies of payloads.
      */
     private static long heapOf(long records, long payloadBytes) {
         return records * RECORD_BYTES + Math.min(records, MAX_DECODED) * DECODED_BYTES + payloadBytes;
     }
 
-    /** Returns whether the log takes so much that a leader should wait for the snapshot under way, which lets it drop a part. */
+    /**
+     * Returns whether the log takes so much that a leader should wait for the snapshot under way, which lets it drop a
+     * part.
+     */
     boolean isLogFull() {
         LogTail tail = replica.tail();
         long records = tail.end() - last.point().index();
@@ -173,7 +187,10 @@ final class Snapshots {
                         || freesSpace(state));
     }
 
-    /** Returns whether a snapshot would replace segments whose space the store needs, or a snapshot of a much larger state. */
+    /**
+     * Returns whether a snapshot would replace segments whose space the store needs, or a snapshot of a much larger
+     * state.
+     */
     private boolean freesSpace(StateMachine state) {
         long deleted = last.stateBytes() - state.totalBytes();
         return (last.point().index() < wantedAt && state.appliedIndex() >= wantedAt)
@@ -182,7 +199,10 @@ final class Snapshots {
                 || deleted > Math.max(PART_BYTES, state.totalBytes());
     }
 
-    /** Returns whether the disk probably has room. A snapshot that fills it would stop the log for a moment, and free nothing. */
+    /**
+     * Returns whether the disk probably has room. A snapshot that fills it would stop the log for a moment, and free
+     * nothing.
+     */
     private boolean fits() {
         StateMachine state = replica.state();
         return state.totalBytes() - (long) NODE_OBJECT_BYTES * state.nodes() < space.freeBytes();

@@ -6,7 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
 
-/** The threads of a durable store: the storage's own, and one that writes a part of a snapshot or reads a snapshot back. */
+/**
+ * The threads of a durable store: the storage's own, and one that writes a part of a snapshot or reads a snapshot back.
+ */
 final class StorageThreads implements DurableStore.Runner {
 
     private static final Logger log = EscapingLogger.of(StorageThreads.class);

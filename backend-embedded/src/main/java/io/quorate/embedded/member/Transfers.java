@@ -16,12 +16,12 @@ import org.slf4j.Logger;
 /**
  * Sends snapshots and histories from the leader's store to members that lag. Later messages wait in {@link Links}.
  *
- * <p>The store reads one part at a time, so appends wait for one part only. All receivers share {@link HeapBudget#transferBytes}: the next
- * part is read only when the connections have written enough of the earlier ones. A closed connection counts until its queue is gone, so
- * repeated attempts need no more heap than one.
+ * <p>The store reads one part at a time, so appends wait for one part only. All receivers share
+ * {@link HeapBudget#transferBytes}: the next part is read only when the connections have written enough of the earlier
+ * ones. A closed connection counts until its queue is gone, so repeated attempts need no more heap than one.
  *
- * <p>Voters come first, and observers may use only half of the budget. Observers also get their snapshots one after another, because they
- * may share a slow network with each other and with a voter. Confined to the member's thread.
+ * <p>Voters come first, and observers may use only half of the budget. Observers also get their snapshots one after
+ * another, because they may share a slow network with each other and with a voter. Confined to the member's thread.
  */
 final class Transfers {
 
@@ -145,7 +145,10 @@ final class Transfers {
 
     // ---- the budget
 
-    /** Ends the complete transfers, and reads the next part if the budget allows it. The member calls this in each round. */
+    /**
+     * Ends the complete transfers, and reads the next part if the budget allows it. The member calls this in each
+     * round.
+     */
     void proceed() {
         if (receivers.isEmpty()) {
             return;
@@ -202,7 +205,10 @@ final class Transfers {
         return queued < heap.transferBytes() / 2 ? observer : null;
     }
 
-    /** Returns whether an observer's transfer may begin or continue. Histories never wait for snapshots of other observers. */
+    /**
+     * Returns whether an observer's transfer may begin or continue. Histories never wait for snapshots of other
+     * observers.
+     */
     private boolean hasTurn(Content content) {
         if (!(content instanceof SnapshotContent snapshot) || snapshot.isBegun) {
             return true;
@@ -328,7 +334,9 @@ final class Transfers {
         proceed();
     }
 
-    /** The receivers share the records that wait for them, but each has messages of its own. Observers give way first. */
+    /**
+     * The receivers share the records that wait for them, but each has messages of its own. Observers give way first.
+     */
     private void limitHeldBackMessages() {
         long total = 0;
         for (boolean observers : new boolean[] {false, true}) {

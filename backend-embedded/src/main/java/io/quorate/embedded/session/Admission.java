@@ -6,8 +6,8 @@ import io.quorate.embedded.tree.TreeLimits;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits what all sessions of a process have in flight, so that callers cannot exhaust the memory. Refuses an operation before it is
- * queued. Safe for use by many threads.
+ * Limits what all sessions of a process have in flight, so that callers cannot exhaust the memory. Refuses an operation
+ * before it is queued. Safe for use by many threads.
  */
 final class Admission {
 

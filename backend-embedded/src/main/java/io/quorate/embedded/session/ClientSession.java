@@ -18,10 +18,11 @@ import io.quorate.Subscription;
 import io.quorate.TooLargeException;
 import io.quorate.embedded.tree.Limit;
 import io.quorate.embedded.tree.TreeLimits;
+import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.Capabilities;
+import io.quorate.spi.EventLoop;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
-import io.quorate.spi.EventLoop;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.SessionState;
@@ -31,7 +32,6 @@ import io.quorate.spi.Ticket;
 import io.quorate.spi.TicketName;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchListener;
-import io.quorate.internal.EscapingLogger;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -42,8 +42,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * A session whose members run in this process: what callers see of it. Calls check their arguments and hand a command over to
- * the loop, in the order of the calls; what becomes of it is up to the {@link SessionCore}.
+ * A session whose members run in this process: what callers see of it. Calls check their arguments and hand a command
+ * over to the loop, in the order of the calls; what becomes of it is up to the {@link SessionCore}.
  */
 public final class ClientSession implements Session {
 
@@ -67,7 +67,8 @@ public final class ClientSession implements Session {
     private final SessionId id;
     private volatile boolean closing;
 
-    ClientSession(EmbeddedBackend backend, ClosableEventLoop eventLoop, SessionOptions options, long id, long sentNanos) {
+    ClientSession(
+            EmbeddedBackend backend, ClosableEventLoop eventLoop, SessionOptions options, long id, long sentNanos) {
         this.backend = backend;
         this.frontEnd = backend.frontEnd;
         this.eventLoop = eventLoop;
@@ -237,7 +238,10 @@ public final class ClientSession implements Session {
         return watch;
     }
 
-    /** Returns whether a key is that of a ticket of this session. The id of a ticket begins with the number of its session. */
+    /**
+     * Returns whether a key is that of a ticket of this session. The id of a ticket begins with the number of its
+     * session.
+     */
     boolean isOwnTicket(Key key) {
         return TicketName.parse(key.name())
                 .filter(name -> HexFormat.fromHexDigitsToLong(name.id(), 0, 2 * Long.BYTES) == id.value())
@@ -289,7 +293,10 @@ public final class ClientSession implements Session {
         return backend;
     }
 
-    /** Lets messages of this session get lost from now on, or none if {@code present} is {@code null}. Any thread may call this. */
+    /**
+     * Lets messages of this session get lost from now on, or none if {@code present} is {@code null}. Any thread may
+     * call this.
+     */
     public void interfere(@Nullable Interference present) {
         frontEnd.submit(eventLoop, () -> core.link.interfere(present));
     }

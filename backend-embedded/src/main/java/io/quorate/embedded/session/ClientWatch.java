@@ -2,10 +2,10 @@ package io.quorate.embedded.session;
 
 import io.quorate.Key;
 import io.quorate.QuorateException;
+import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
 import io.quorate.spi.WatchListener;
-import io.quorate.internal.EscapingLogger;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 

@@ -9,8 +9,8 @@ import java.util.concurrent.RejectedExecutionException;
 /**
  * The event loop of one session, as the front end drives it: what runs the tasks is the implementation's.
  *
- * <p>An implementation does nothing on its own before the first task or timer, and holds nothing once it has ended. Safe
- * for use by many threads.
+ * <p>An implementation does nothing on its own before the first task or timer, and holds nothing once it has ended.
+ * Safe for use by many threads.
  */
 public interface ClosableEventLoop extends EventLoop {
 
@@ -25,7 +25,10 @@ public interface ClosableEventLoop extends EventLoop {
          */
         ClosableEventLoop open(String name);
 
-        /** Runs code that offers tasks to many event loops. The threads that the event loops share wake after it, instead of once for each event loop. */
+        /**
+         * Runs code that offers tasks to many event loops. The threads that the event loops share wake after it,
+         * instead of once for each event loop.
+         */
         default void offerTogether(Runnable offers) {
             offers.run();
         }
@@ -46,28 +49,35 @@ public interface ClosableEventLoop extends EventLoop {
         return new RejectedExecutionException(printable("event loop " + name() + " has ended with its session"));
     }
 
-    /** Hands a task over as {@link #execute} does, unless the event loop takes none any more; returns whether it took the task. */
+    /**
+     * Hands a task over as {@link #execute} does, unless the event loop takes none any more; returns whether it took
+     * the task.
+     */
     boolean offer(Runnable task);
 
-    /** Hands tasks over in their order, each as {@link #offer} does. The list is the caller's again when this returns. */
+    /**
+     * Hands tasks over in their order, each as {@link #offer} does. The list is the caller's again when this returns.
+     */
     default void offerAll(List<Runnable> tasks) {
         tasks.forEach(this::offer);
     }
 
     /**
-     * Refuses tasks from now on and drops the timers; runs what was handed over before, then the given task, and ends. Only
-     * the first call has an effect.
+     * Refuses tasks from now on and drops the timers; runs what was handed over before, then the given task, and ends.
+     * Only the first call has an effect.
      */
     void finish(Runnable task);
 
     /**
-     * Returns whether the calling thread carries this event loop and will therefore do what the front end was given before it
-     * waits, so that no other thread needs to be woken for it.
+     * Returns whether the calling thread carries this event loop and will therefore do what the front end was given
+     * before it waits, so that no other thread needs to be woken for it.
      */
     default boolean willHelp() {
         return false;
     }
 
-    /** Waits until the event loop has ended, at most for the given time; returns at once where no thread runs its tasks. */
+    /**
+     * Waits until the event loop has ended, at most for the given time; returns at once where no thread runs its tasks.
+     */
     void join(long millis) throws InterruptedException;
 }

@@ -5,13 +5,13 @@ import io.quorate.QuorateException;
 import io.quorate.SessionId;
 import io.quorate.embedded.member.Member;
 import io.quorate.embedded.tree.Request;
+import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.Capabilities;
 import io.quorate.spi.OpenSession;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
-import io.quorate.internal.EscapingLogger;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -60,8 +60,9 @@ public final class EmbeddedBackend implements Backend {
      *
      * @param frontEnd the sessions of this process
      * @param view describes the ensemble
-     * @param start called before each session is opened. The session fails if the future completes, on any thread, with the reason why
-     *     the ensemble cannot start. A client of an ensemble that others start gives a future that never completes
+     * @param start called before each session is opened. The session fails if the future completes, on any thread, with
+     *     the reason why the ensemble cannot start. A client of an ensemble that others start gives a future that never
+     *     completes
      * @param onClose called at the end of the first {@link #close}
      */
     public EmbeddedBackend(
@@ -89,7 +90,8 @@ public final class EmbeddedBackend implements Backend {
         }
         ClosableEventLoop eventLoop;
         try {
-            eventLoop = frontEnd.eventLoops.open("quorate-session-" + options.ownerName() + "-" + opened.incrementAndGet());
+            eventLoop =
+                    frontEnd.eventLoops.open("quorate-session-" + options.ownerName() + "-" + opened.incrementAndGet());
         } catch (Throwable e) {
             // For example, the process may have as many threads as it can.
             frontEnd.admission.sessions.giveBack(1);
@@ -125,8 +127,8 @@ public final class EmbeddedBackend implements Backend {
     }
 
     /**
-     * Lets messages of all sessions get lost from now on, also of those that are opened later; or none if {@code present} is {@code null}. Any
-     * thread may call this.
+     * Lets messages of all sessions get lost from now on, also of those that are opened later; or none if
+     * {@code present} is {@code null}. Any thread may call this.
      */
     public void interfere(@Nullable Interference present) {
         interference = present;
@@ -170,7 +172,8 @@ public final class EmbeddedBackend implements Backend {
      * Has the loop answer a question.
      *
      * @param question runs on the loop, and completes the answer there, now or later
-     * @return completes on an event loop, because what depends on it may block; or exceptionally when this client is closed
+     * @return completes on an event loop, because what depends on it may block; or exceptionally when this client is
+     *     closed
      */
     private <T> CompletableFuture<T> ask(Consumer<CompletableFuture<T>> question) {
         ClosableEventLoop eventLoop = frontEnd.eventLoops.open("quorate-answer");

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Controls that tests have over an ensemble, and users do not. Safe for use by many threads, unless a method says otherwise. */
+/**
+ * Controls that tests have over an ensemble, and users do not. Safe for use by many threads, unless a method says
+ * otherwise.
+ */
 public interface EnsembleControls {
 
     /** Runs something as the members do, one at a time, and returns its result. */
@@ -18,7 +21,10 @@ public interface EnsembleControls {
     /** Returns the members that run. */
     List<Member> members();
 
-    /** Pauses a member, as if its process got no time, or resumes it. The sessions of a paused member move to other members. */
+    /**
+     * Pauses a member, as if its process got no time, or resumes it. The sessions of a paused member move to other
+     * members.
+     */
     void setPaused(int member, boolean paused);
 
     /** Returns a new client. */
@@ -28,8 +34,8 @@ public interface EnsembleControls {
     List<ClientSession> sessions();
 
     /**
-     * Decides what becomes of the messages of a client of the {@linkplain io.quorate.embedded.ZooKeeperPort ZooKeeper port}: whether it can connect,
-     * and get replies to writes.
+     * Decides what becomes of the messages of a client of the {@linkplain io.quorate.embedded.ZooKeeperPort ZooKeeper
+     * port}: whether it can connect, and get replies to writes.
      *
      * @param session the session of the client
      * @param interference {@code null} for none any more

@@ -3,16 +3,18 @@ package io.quorate.embedded.session;
 import io.quorate.embedded.member.MemberStore;
 import io.quorate.embedded.transport.InMemoryNetwork;
 import io.quorate.embedded.transport.Network;
-import io.quorate.spi.Ticker;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.spi.Ticker;
 import java.util.function.LongSupplier;
 import org.slf4j.ILoggerFactory;
 
 /**
- * The surroundings of an ensemble: its clocks, the network between its members, their storage, and the event loops of its sessions.
+ * The surroundings of an ensemble: its clocks, the network between its members, their storage, and the event loops of
+ * its sessions.
  *
- * <p>An ensemble asks for each of them when it needs it, and keeps the result. By default these are the clocks and the heap of this process, and
- * connections and storage without faults. Tests supply {@linkplain Factory another environment} that injects faults.
+ * <p>An ensemble asks for each of them when it needs it, and keeps the result. By default these are the clocks and the
+ * heap of this process, and connections and storage without faults. Tests supply {@linkplain Factory another
+ * environment} that injects faults.
  */
 public interface Environment {
 
@@ -47,7 +49,10 @@ public interface Environment {
         return System::currentTimeMillis;
     }
 
-    /** Returns how large the heap may grow that a member shares with the other members of its process; asked for each life of the member. */
+    /**
+     * Returns how large the heap may grow that a member shares with the other members of its process; asked for each
+     * life of the member.
+     */
     default long heapBytes(int member) {
         return Runtime.getRuntime().maxMemory();
     }

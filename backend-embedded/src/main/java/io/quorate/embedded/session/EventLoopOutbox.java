@@ -6,8 +6,8 @@ import java.util.List;
 /**
  * The results, watch batches and changes of state that the loop has for the event loop of one session, in their order.
  *
- * <p>The event loop gets them when there are many, or at the next round of the loop. Otherwise an event loop whose thread is faster than the loop
- * would be woken for each of thousands of results. Confined to the loop.
+ * <p>The event loop gets them when there are many, or at the next round of the loop. Otherwise an event loop whose
+ * thread is faster than the loop would be woken for each of thousands of results. Confined to the loop.
  */
 final class EventLoopOutbox {
 

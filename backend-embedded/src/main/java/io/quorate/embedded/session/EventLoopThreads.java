@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 /**
  * The threads of the event loops of one process.
  *
- * <p>An event loop has no thread of its own: a few threads run the tasks of those event loops that have some. A task must not block, but one
- * that does holds up its own event loop only: if an event loop has waited for a thread from one tick to the next, another thread is added.
- * Threads that find nothing to do end after a while.
+ * <p>An event loop has no thread of its own: a few threads run the tasks of those event loops that have some. A task
+ * must not block, but one that does holds up its own event loop only: if an event loop has waited for a thread from one
+ * tick to the next, another thread is added. Threads that find nothing to do end after a while.
  */
 public final class EventLoopThreads implements ClosableEventLoop.Factory {
 
@@ -28,7 +28,10 @@ public final class EventLoopThreads implements ClosableEventLoop.Factory {
     /** With so many event loops that wait for a thread, another one is worth its start. */
     private static final int BACKLOG = 8;
 
-    /** How many event loops a thread runs before it drives the loop, which then does what all their tasks have asked for as one batch. */
+    /**
+     * How many event loops a thread runs before it drives the loop, which then does what all their tasks have asked for
+     * as one batch.
+     */
     private static final int EVENT_LOOPS_PER_ROUND = 64;
 
     final Timers timers;
@@ -119,7 +122,9 @@ public final class EventLoopThreads implements ClosableEventLoop.Factory {
         return waiting.size() > BACKLOG && threads.size() < parallelism;
     }
 
-    /** Adds a thread. If the process can start none now, {@link #tick} tries again for as long as an event loop waits. */
+    /**
+     * Adds a thread. If the process can start none now, {@link #tick} tries again for as long as an event loop waits.
+     */
     private void addThread() {
         Thread thread = new Server("quorate-event loops-" + ++started);
         threads.add(thread);

@@ -75,7 +75,10 @@ public final class FrontEnd {
         this.roundNanos = ticker.nanos();
     }
 
-    /** Returns the time at which the present round of the loop began, in nanoseconds: to look at the clock takes as long as many a task. */
+    /**
+     * Returns the time at which the present round of the loop began, in nanoseconds: to look at the clock takes as long
+     * as many a task.
+     */
     public long roundNanos() {
         return roundNanos;
     }
@@ -86,7 +89,10 @@ public final class FrontEnd {
         wakeUp.run();
     }
 
-    /** Gives the loop a command of a session. The caller runs it itself if it carries the session's event loop. Any thread may call this. */
+    /**
+     * Gives the loop a command of a session. The caller runs it itself if it carries the session's event loop. Any
+     * thread may call this.
+     */
     void submit(ClosableEventLoop eventLoop, Runnable command) {
         commands.add(command);
         if (!eventLoop.willHelp()) {
@@ -124,8 +130,8 @@ public final class FrontEnd {
     }
 
     /**
-     * From now on a session that is being closed, or opened, does not wait for members that would have to come first: this process leaves its
-     * ensemble. Called by any thread.
+     * From now on a session that is being closed, or opened, does not wait for members that would have to come first:
+     * this process leaves its ensemble. Called by any thread.
      */
     public void leave() {
         submit(() -> leaving = true);
@@ -168,10 +174,11 @@ public final class FrontEnd {
     }
 
     /**
-     * Returns a member that serves in the newest epoch and whose state is no older than an index, another one each time.
+     * Returns a member that serves in the newest epoch and whose state is no older than an index, another one each
+     * time.
      *
-     * <p>A quorum has promised to hear no leader of an epoch before the newest, so a member that still serves in one, because it
-     * was paused or cut off and has not noticed, will never confirm anything again.
+     * <p>A quorum has promised to hear no leader of an epoch before the newest, so a member that still serves in one,
+     * because it was paused or cut off and has not noticed, will never confirm anything again.
      */
     @Nullable
     Member servingMember(long index) {
@@ -203,7 +210,8 @@ public final class FrontEnd {
     }
 
     /**
-     * Waits for the end of some sessions and of their event loops. A caller that is on one of the event loops does not wait.
+     * Waits for the end of some sessions and of their event loops. A caller that is on one of the event loops does not
+     * wait.
      *
      * @param onFailure called if the sessions do not end in time
      */

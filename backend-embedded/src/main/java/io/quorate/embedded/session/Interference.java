@@ -2,7 +2,9 @@ package io.quorate.embedded.session;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Decides what becomes of the messages between a session and its member. Tests supply one; other sessions have none. */
+/**
+ * Decides what becomes of the messages between a session and its member. Tests supply one; other sessions have none.
+ */
 @FunctionalInterface
 public interface Interference {
 

@@ -14,8 +14,8 @@ import java.util.List;
 record Namespace(Key root) {
 
     /**
-     * Returns whether a key of the state has none in the session: it is the root, or a name that is reserved for backends. Clients that come over
-     * ZooKeeper's protocol can have such nodes below the same root.
+     * Returns whether a key of the state has none in the session: it is the root, or a name that is reserved for
+     * backends. Clients that come over ZooKeeper's protocol can have such nodes below the same root.
      */
     boolean hides(Key absolute) {
         if (root.isRoot()) {

@@ -25,8 +25,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of a session. The same object waits, gets a number, is sent, takes its result from the member's state, and completes the caller's
- * future. If the connection breaks before, it is sent again. Confined to the loop, except for the future.
+ * One call of a session. The same object waits, gets a number, is sent, takes its result from the member's state, and
+ * completes the caller's future. If the connection breaks before, it is sent again. Confined to the loop, except for
+ * the future.
  */
 abstract class Operation<T extends @Nullable Object> {
 
@@ -311,8 +312,9 @@ abstract class Operation<T extends @Nullable Object> {
         }
 
         /**
-         * Returns a new id for the tickets, by which the leader recognizes a repeated request. It begins with the number of the session, as on ZooKeeper.
-         * Clients that come over ZooKeeper's protocol see by that which tickets have one owner.
+         * Returns a new id for the tickets, by which the leader recognizes a repeated request. It begins with the
+         * number of the session, as on ZooKeeper. Clients that come over ZooKeeper's protocol see by that which tickets
+         * have one owner.
          */
         private String drawId() {
             byte[] drawn = new byte[TICKET_ID_BYTES];

@@ -1,8 +1,8 @@
 package io.quorate.embedded.session;
 
 import io.quorate.Subscription;
-import io.quorate.spi.SessionState;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.spi.SessionState;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;

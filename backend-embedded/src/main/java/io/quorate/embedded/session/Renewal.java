@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The proof that a session lives: the time until which it is proven, and the last confirmation. Any thread may read the proof; the rest
- * is confined to the loop.
+ * The proof that a session lives: the time until which it is proven, and the last confirmation. Any thread may read the
+ * proof; the rest is confined to the loop.
  */
 final class Renewal {
 

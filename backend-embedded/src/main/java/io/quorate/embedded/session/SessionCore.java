@@ -9,11 +9,11 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The life of a session: it connects the session to one member after another, renews it, and ends it. Confined to the loop. States and results
- * are published on the event loop.
+ * The life of a session: it connects the session to one member after another, renews it, and ends it. Confined to the
+ * loop. States and results are published on the event loop.
  *
- * <p>When the user closes a session, the operations in flight end first, then CLOSED is published, and only then are the members asked to remove
- * what the session owns.
+ * <p>When the user closes a session, the operations in flight end first, then CLOSED is published, and only then are
+ * the members asked to remove what the session owns.
  */
 final class SessionCore {
 
@@ -159,7 +159,9 @@ final class SessionCore {
         }
     }
 
-    /** Runs a task on the event loop, or at once if the event loop has ended: the caller called while the session ended. */
+    /**
+     * Runs a task on the event loop, or at once if the event loop has ended: the caller called while the session ended.
+     */
     private void tell(Runnable task) {
         outbox.handOver();
         if (!session.eventLoop.offer(task)) {

@@ -7,8 +7,8 @@ import io.quorate.embedded.tree.Result;
 import io.quorate.embedded.tree.StateMachine;
 import io.quorate.embedded.tree.Verdict;
 import io.quorate.embedded.tree.Watcher;
-import io.quorate.spi.Read;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.spi.Read;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,13 +19,15 @@ import org.slf4j.Logger;
 /**
  * The operations of a session that are not answered yet, and its connection to the member that serves it.
  *
- * <p>An operation waits until the window has room, and is then in flight until the member answers it. If the connection breaks, the operations
- * in flight wait again, ahead of the others. Writes get dense numbers when they are first sent, so that the members apply a repeated write
- * only once. A write waits for earlier reads of the same keys: a read that is repeated at another member would show it.
+ * <p>An operation waits until the window has room, and is then in flight until the member answers it. If the connection
+ * breaks, the operations in flight wait again, ahead of the others. Writes get dense numbers when they are first sent,
+ * so that the members apply a repeated write only once. A write waits for earlier reads of the same keys: a read that
+ * is repeated at another member would show it.
  *
- * <p>Operations in flight take their results in order: a write when its transaction is applied at the member, a read when all earlier ones have
- * their results and the state is recent enough. The link looks at the state after each transaction of the session, so a read shows
- * earlier writes and no later one. Answers follow in the same order. A linearizable read is answered when a quorum has confirmed the leader.
+ * <p>Operations in flight take their results in order: a write when its transaction is applied at the member, a read
+ * when all earlier ones have their results and the state is recent enough. The link looks at the state after each
+ * transaction of the session, so a read shows earlier writes and no later one. Answers follow in the same order. A
+ * linearizable read is answered when a quorum has confirmed the leader.
  *
  * <p>Confined to the loop.
  */
@@ -90,7 +92,10 @@ final class SessionLink implements Serving.Client {
         dropped = false;
     }
 
-    /** Gives the connection up, if there is one; returns whether there was. The operations in flight wait for the next one. */
+    /**
+     * Gives the connection up, if there is one; returns whether there was. The operations in flight wait for the next
+     * one.
+     */
     boolean detach() {
         Serving old = member;
         if (old == null) {
@@ -231,7 +236,10 @@ final class SessionLink implements Serving.Client {
         }
     }
 
-    /** Forgets the waiting operations that nobody waits for any more. While no member serves the session, they would add up. */
+    /**
+     * Forgets the waiting operations that nobody waits for any more. While no member serves the session, they would add
+     * up.
+     */
     void dropAbandoned() {
         waiting.removeIf(operation -> {
             boolean drops = operation.isDroppable();
@@ -419,8 +427,8 @@ final class SessionLink implements Serving.Client {
     // ---- the end
 
     /**
-     * Fails the waiting operations, because the ensemble is older than what the session has seen. Writes that were sent keep their numbers, in case
-     * the session finds the ensemble that it knew after all.
+     * Fails the waiting operations, because the ensemble is older than what the session has seen. Writes that were sent
+     * keep their numbers, in case the session finds the ensemble that it knew after all.
      */
     void failStale(RuntimeException stale, RuntimeException unknown) {
         for (Operation<?> operation : List.copyOf(waiting)) {

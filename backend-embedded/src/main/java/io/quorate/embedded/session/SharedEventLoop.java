@@ -2,8 +2,8 @@ package io.quorate.embedded.session;
 
 import io.quorate.Subscription;
 import io.quorate.embedded.member.EnsembleLoop;
-import io.quorate.spi.Ticker;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.spi.Ticker;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -21,11 +21,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * An event loop whose tasks run on threads that wait for one of them, the <em>carriers</em>, or on {@link EventLoopThreads} if there are none.
+ * An event loop whose tasks run on threads that wait for one of them, the <em>carriers</em>, or on
+ * {@link EventLoopThreads} if there are none.
  *
- * <p>At most one thread runs tasks at a time. When a task arrives and no thread runs any, the event loop looks for one: a carrier that has not
- * parked yet will notice the task, a parked carrier is woken, and otherwise a thread of the process gets the event loop. A carrier that leaves
- * does the same if tasks remain.
+ * <p>At most one thread runs tasks at a time. When a task arrives and no thread runs any, the event loop looks for one:
+ * a carrier that has not parked yet will notice the task, a parked carrier is woken, and otherwise a thread of the
+ * process gets the event loop. A carrier that leaves does the same if tasks remain.
  */
 final class SharedEventLoop implements ClosableEventLoop {
 
@@ -128,7 +129,10 @@ final class SharedEventLoop implements ClosableEventLoop {
         }
     }
 
-    /** Releases the lock, and then wakes a thread for the tasks unless one will notice them. A woken thread takes the lock at once. */
+    /**
+     * Releases the lock, and then wakes a thread for the tasks unless one will notice them. A woken thread takes the
+     * lock at once.
+     */
     private void unlockAndWake() {
         Carrier carrier = null;
         boolean dispatches = false;
@@ -349,7 +353,10 @@ final class SharedEventLoop implements ClosableEventLoop {
         return goesOn;
     }
 
-    /** Parks once; returns whether time is left. A wait without a limit needs no clock and no timer of the operating system. */
+    /**
+     * Parks once; returns whether time is left. A wait without a limit needs no clock and no timer of the operating
+     * system.
+     */
     private boolean parkUntil(OptionalLong limit) {
         if (limit.isEmpty()) {
             LockSupport.park(this);

@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The event loops of a process without threads. The driver runs their tasks one by one, in the order in which they arrived unless {@link
- * #choose} says otherwise. Confined to the thread of the driver.
+ * The event loops of a process without threads. The driver runs their tasks one by one, in the order in which they
+ * arrived unless {@link #choose} says otherwise. Confined to the thread of the driver.
  */
 public class SteppedEventLoops implements ClosableEventLoop.Factory {
 
@@ -23,7 +23,10 @@ public class SteppedEventLoops implements ClosableEventLoop.Factory {
     /** The event loop of each task that waits. */
     private final List<EventLoop> ready = new ArrayList<>();
 
-    /** Creates no event loop yet; {@code onTask} runs when a task was handed over, {@code onTimer} when a timer is due before all others. */
+    /**
+     * Creates no event loop yet; {@code onTask} runs when a task was handed over, {@code onTimer} when a timer is due
+     * before all others.
+     */
     public SteppedEventLoops(Ticker ticker, Runnable onTask, Runnable onTimer) {
         this.onTask = onTask;
         this.timers = new Timers(ticker, due -> onTimer.run());
@@ -44,7 +47,10 @@ public class SteppedEventLoops implements ClosableEventLoop.Factory {
         return timers.nanosToFirst(nowNanos);
     }
 
-    /** Runs the next task; returns whether there was one. One whose event loop is in the middle of a task waits for that. */
+    /**
+     * Runs the next task; returns whether there was one. One whose event loop is in the middle of a task waits for
+     * that.
+     */
     public final boolean runNext() {
         for (int left = ready.size(); left > 0; left--) {
             EventLoop next = ready.remove(choose(ready.size()));
@@ -62,7 +68,10 @@ public class SteppedEventLoops implements ClosableEventLoop.Factory {
         return false;
     }
 
-    /** Returns which of the waiting tasks shows the event loop that is next, counted from 0. Those of one event loop keep their order all the same. */
+    /**
+     * Returns which of the waiting tasks shows the event loop that is next, counted from 0. Those of one event loop
+     * keep their order all the same.
+     */
     protected int choose(int waiting) {
         return 0;
     }

@@ -10,7 +10,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Tasks that executors get after a delay. A cancelled timer is dropped when it is due, or together with many others. Thread-safe. */
+/**
+ * Tasks that executors get after a delay. A cancelled timer is dropped when it is due, or together with many others.
+ * Thread-safe.
+ */
 public final class Timers {
 
     private static final int MIN_PURGE = 64;

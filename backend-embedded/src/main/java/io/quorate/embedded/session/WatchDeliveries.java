@@ -13,17 +13,19 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The batches of all watches of a session on their way from the loop to the listeners. One task on the event loop delivers all waiting batches.
+ * The batches of all watches of a session on their way from the loop to the listeners. One task on the event loop
+ * delivers all waiting batches.
  *
- * <p>Listeners get batches in the order in which the batches were made, across all watches: a client that watches several keys sees an
- * earlier change first. A client that waits for another ticket to leave relies on that: it has heard by then if its own ticket left
- * before.
+ * <p>Listeners get batches in the order in which the batches were made, across all watches: a client that watches
+ * several keys sees an earlier change first. A client that waits for another ticket to leave relies on that: it has
+ * heard by then if its own ticket left before.
  *
- * <p>Each connection to a member has a task of its own, which follows the change of state to CONNECTED. A task of the connection before
- * must not deliver the batch that closes the gap between the two.
+ * <p>Each connection to a member has a task of its own, which follows the change of state to CONNECTED. A task of the
+ * connection before must not deliver the batch that closes the gap between the two.
  *
- * <p>If the event loop does not keep up, the waiting batches of a watch are merged into one that is marked as a gap, so the number of watches
- * and keys bounds the buffer. A merged batch takes the place of its last part: the batches before it show no later state.
+ * <p>If the event loop does not keep up, the waiting batches of a watch are merged into one that is marked as a gap, so
+ * the number of watches and keys bounds the buffer. A merged batch takes the place of its last part: the batches before
+ * it show no later state.
  */
 final class WatchDeliveries {
 
@@ -41,7 +43,10 @@ final class WatchDeliveries {
     // Guarded by the lock.
     private final ArrayDeque<Delivery> waiting = new ArrayDeque<>();
 
-    /** How many may wait before they are merged: so many more than were left by the last time that merging takes little time on the whole. */
+    /**
+     * How many may wait before they are merged: so many more than were left by the last time that merging takes little
+     * time on the whole.
+     */
     private int limit = MAX_WAITING;
 
     /** The newest link for whose batches a task is on the event loop, 0 if none is. */
@@ -81,7 +86,10 @@ final class WatchDeliveries {
 
     // ---- merging
 
-    /** Merges the batches of each link, because a task delivers those of one link only, and the result of a commit may follow that task. */
+    /**
+     * Merges the batches of each link, because a task delivers those of one link only, and the result of a commit may
+     * follow that task.
+     */
     private void mergeAll() {
         Map<Long, List<Delivery>> byLink =
                 waiting.stream().collect(Collectors.groupingBy(Delivery::link, TreeMap::new, Collectors.toList()));

@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The keys that the listeners of a {@link WatchGroup} know after the last batch, with both revisions. Confined to the loop. */
+/**
+ * The keys that the listeners of a {@link WatchGroup} know after the last batch, with both revisions. Confined to the
+ * loop.
+ */
 final class WatchView {
 
     private record Revisions(long create, long mod) {}

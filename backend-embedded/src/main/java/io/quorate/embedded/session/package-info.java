@@ -1,8 +1,8 @@
 /**
  * Sessions that the members of this process serve.
  *
- * <p>The loop runs everything that a session knows of its operations and watches, one thread at a time ({@link
- * io.quorate.embedded.session.FrontEnd}). A call takes this path:
+ * <p>The loop runs everything that a session knows of its operations and watches, one thread at a time
+ * ({@link io.quorate.embedded.session.FrontEnd}). A call takes this path:
  *
  * <pre>{@code
  * caller   ClientSession   checks the arguments; Admission limits what is in flight; the loop gets the Operation
@@ -17,17 +17,18 @@
  * <h2>Invariants</h2>
  *
  * <ol>
- *   <li>An operation without an answer is kept, and sent again in its order over the next connection. Writes have dense numbers, so the members
- *       answer a repeated write instead of applying it twice.
- *   <li>A session attaches only to a member whose state is no older than anything the session has seen. If a quorum confirms that the ensemble itself
- *       is older, waiting operations fail with {@link io.quorate.BackendUnavailableException} and the reason {@code OLDER_STATE}.
+ *   <li>An operation without an answer is kept, and sent again in its order over the next connection. Writes have dense
+ *       numbers, so the members answer a repeated write instead of applying it twice.
+ *   <li>A session attaches only to a member whose state is no older than anything the session has seen. If a quorum
+ *       confirms that the ensemble itself is older, waiting operations fail with
+ *       {@link io.quorate.BackendUnavailableException} and the reason {@code OLDER_STATE}.
  *   <li>Over a new connection the watches resume first, so that no reply overtakes the batch that closes a gap.
  *   <li>A write waits for earlier reads of the same keys. A read that is repeated at another member would show it.
  *   <li>{@code provenUntilNanos} grows only by messages that were sent once, and confirmed over the same connection.
- *   <li>States, results and batches are published on the event loop, in the order in which the loop learned of them. CLOSED is published before the
- *       members hear that the session closes.
- *   <li>Memory is bounded: {@code Admission} limits operations and watches before they are queued, and the batches that wait for a slow listener
- *       are merged into one gap.
+ *   <li>States, results and batches are published on the event loop, in the order in which the loop learned of them.
+ *       CLOSED is published before the members hear that the session closes.
+ *   <li>Memory is bounded: {@code Admission} limits operations and watches before they are queued, and the batches that
+ *       wait for a slow listener are merged into one gap.
  * </ol>
  */
 @NullMarked

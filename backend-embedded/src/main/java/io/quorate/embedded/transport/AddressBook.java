@@ -11,9 +11,9 @@ import java.util.stream.Stream;
 /**
  * Where the members are reached. It begins with the addresses of the configuration, and learns others from the log.
  *
- * <p>It keeps the addresses of removed members, because a member that was away may still need one of them to learn the present list.
- * The leader refuses them. It also keeps the configured addresses: if the log has a wrong one, an operator needs a quorum to
- * correct it. Thread-safe.
+ * <p>It keeps the addresses of removed members, because a member that was away may still need one of them to learn the
+ * present list. The leader refuses them. It also keeps the configured addresses: if the log has a wrong one, an
+ * operator needs a quorum to correct it. Thread-safe.
  */
 public final class AddressBook {
 

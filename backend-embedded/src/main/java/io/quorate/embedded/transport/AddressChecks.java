@@ -40,8 +40,8 @@ final class AddressChecks {
     // ---- certificates
 
     /**
-     * Returns why a caller is not the member whose identity its certificate has. If that identity is a host name, the caller
-     * must have the same key as the process that listens at the member's address.
+     * Returns why a caller is not the member whose identity its certificate has. If that identity is a host name, the
+     * caller must have the same key as the process that listens at the member's address.
      */
     Optional<String> objectionToCaller(int member, PeerSecurity.Secured caller) {
         PeerCertificate shown = caller.certificate();
@@ -66,7 +66,10 @@ final class AddressChecks {
 
     // ---- a new address
 
-    /** Returns why the ensemble must not record an address and an identity for a member. Any address suits a stopped member. */
+    /**
+     * Returns why the ensemble must not record an address and an identity for a member. Any address suits a stopped
+     * member.
+     */
     Optional<String> objectionToAddress(int member, PeerAddress address, String identity) {
         String wanted = address + (identity.isEmpty() ? "" : " with the identity " + identity);
         try {
@@ -140,7 +143,10 @@ final class AddressChecks {
         return found;
     }
 
-    /** Checks the recorded address of a member. A wrong one has no effect until a member needs it, and then it is too late. */
+    /**
+     * Checks the recorded address of a member. A wrong one has no effect until a member needs it, and then it is too
+     * late.
+     */
     private void check(int member, PeerAddress address) {
         Checked last = checked.get(member);
         int before = last != null && last.address().equals(address) ? last.failures() : 0;

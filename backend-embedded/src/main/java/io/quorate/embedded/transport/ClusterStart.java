@@ -12,10 +12,10 @@ import org.slf4j.Logger;
 /**
  * Decides whether a member with an empty directory may begin a new cluster.
  *
- * <p>It may if all configured members say that they are new. The configuration may be outdated, though: the cluster may have
- * grown, and live on in members that it does not name. Those have larger ids, so they keep connecting to this member, and
- * send a {@linkplain Notices notice} when it refuses them. A member therefore listens for a while before it says that it is new,
- * and never says so after a notice.
+ * <p>It may if all configured members say that they are new. The configuration may be outdated, though: the cluster may
+ * have grown, and live on in members that it does not name. Those have larger ids, so they keep connecting to this
+ * member, and send a {@linkplain Notices notice} when it refuses them. A member therefore listens for a while before it
+ * says that it is new, and never says so after a notice.
  *
  * <p>One thread calls {@link #decide}. Any thread may call the other methods.
  */

@@ -63,7 +63,10 @@ final class ConnectionRate {
         this.began = now;
     }
 
-    /** Marks an address as that of a member. If there are too many, it replaces another one, which returns when it is looked up again. */
+    /**
+     * Marks an address as that of a member. If there are too many, it replaces another one, which returns when it is
+     * looked up again.
+     */
     void trust(InetAddress address) {
         if (!members.containsKey(address) && members.size() >= MAX_TRUSTED) {
             members.remove(members.keySet().iterator().next());

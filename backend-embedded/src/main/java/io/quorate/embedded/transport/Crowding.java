@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Decides which unauthenticated connections make room for a new one, so that one address cannot push out the others. */
+/**
+ * Decides which unauthenticated connections make room for a new one, so that one address cannot push out the others.
+ */
 public final class Crowding {
 
     /** The number of connections that an honest machine may well open at once. */
@@ -25,7 +27,9 @@ public final class Crowding {
         return end < 0 ? address : address.substring(0, end);
     }
 
-    /** Returns the connections of the origin that has most, in their order. Returns all if each origin has only a few. */
+    /**
+     * Returns the connections of the origin that has most, in their order. Returns all if each origin has only a few.
+     */
     public static <C> List<C> suspects(List<C> connections, Function<C, String> origin) {
         Map<String, Integer> counts = new HashMap<>();
         String crowded = "";

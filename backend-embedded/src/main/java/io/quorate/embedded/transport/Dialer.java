@@ -31,7 +31,10 @@ final class Dialer {
 
     private static final long FIRST_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /** The longest pause while a member's port is closed. A member that returns without data listens only for a short time. */
+    /**
+     * The longest pause while a member's port is closed. A member that returns without data listens only for a short
+     * time.
+     */
     private static final long CLOSED_PORT_BACKOFF_NANOS = ClusterStart.LISTEN_NANOS * 2 / 5;
 
     /** The result of an attempt to connect. */
@@ -63,8 +66,8 @@ final class Dialer {
     }
 
     /**
-     * Keeps a member connected until the transport is shut down. If its address fails for some time, and the configuration
-     * has another one, it also tries that.
+     * Keeps a member connected until the transport is shut down. If its address fails for some time, and the
+     * configuration has another one, it also tries that.
      */
     void keepConnected(TcpTransport owner, int member) throws InterruptedException {
         long silence = settings.silence().toNanos();
@@ -117,7 +120,9 @@ final class Dialer {
         return Outcome.FAILED;
     }
 
-    /** Notifies a member that the cluster exists, because it may have lost its data and be about to begin another one. */
+    /**
+     * Notifies a member that the cluster exists, because it may have lost its data and be about to begin another one.
+     */
     private void giveNotice(int member, PeerAddress address) {
         try {
             if (settings.standing().get() == Standing.ESTABLISHED) {
@@ -303,7 +308,10 @@ final class Dialer {
         throw failure;
     }
 
-    /** Sets the options of a new socket. It gets no timeout, see {@link PendingHandshakes} and {@link TcpLink#closeIfSilent}. */
+    /**
+     * Sets the options of a new socket. It gets no timeout, see {@link PendingHandshakes} and
+     * {@link TcpLink#closeIfSilent}.
+     */
     static void prepare(Socket socket) throws IOException {
         socket.setTcpNoDelay(true);
         socket.setKeepAlive(true);

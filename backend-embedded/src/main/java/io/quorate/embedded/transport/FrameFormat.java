@@ -21,17 +21,17 @@ import java.nio.ByteBuffer;
  *     62      …  body
  * </pre>
  *
- * <p>If both ends know format {@value #SHORT_FRAMES}, all frames after the handshake leave out the fields from the cluster to the connection, which never
- * change. The checksum still covers them.
+ * <p>If both ends know format {@value #SHORT_FRAMES}, all frames after the handshake leave out the fields from the
+ * cluster to the connection, which never change. The checksum still covers them.
  *
- * <p>A message longer than {@link #PART_BYTES} is sent as several frames: {@link #PART}s, and a last one of its own type.
- * {@linkplain #isUrgent Urgent} frames may come between them.
+ * <p>A message longer than {@link #PART_BYTES} is sent as several frames: {@link #PART}s, and a last one of its own
+ * type. {@linkplain #isUrgent Urgent} frames may come between them.
  */
 final class FrameFormat {
 
     /**
-     * The version of the frames and of the handshake. Do not change it: members with different versions refuse each other. To change what
-     * members send, add a {@linkplain ZabConfig#NEWEST_FORMAT format}.
+     * The version of the frames and of the handshake. Do not change it: members with different versions refuse each
+     * other. To change what members send, add a {@linkplain ZabConfig#NEWEST_FORMAT format}.
      */
     static final int VERSION = 3;
 

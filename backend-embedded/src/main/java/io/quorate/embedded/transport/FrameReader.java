@@ -153,7 +153,9 @@ final class FrameReader {
         return count;
     }
 
-    /** Returns a number that identifies the read that waits for bytes now, or 0 if none does. Any thread may call this. */
+    /**
+     * Returns a number that identifies the read that waits for bytes now, or 0 if none does. Any thread may call this.
+     */
     long waitingRead() {
         long count = reads;
         return count % 2 == 1 ? count : 0;

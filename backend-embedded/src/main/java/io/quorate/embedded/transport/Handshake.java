@@ -31,13 +31,14 @@ import org.jspecify.annotations.Nullable;
  *         &lt;---  ACCEPTED                                           or REFUSED
  * </pre>
  *
- * <p>A proof is an HMAC with the cluster key. It covers the sender, the connection, and everything that both have sent, including
- * their new nonces. So an attacker cannot replay a proof, or return it to its author. With certificates, the cluster key is
- * optional, and the proofs are empty. A probe ends after WELCOME.
+ * <p>A proof is an HMAC with the cluster key. It covers the sender, the connection, and everything that both have sent,
+ * including their new nonces. So an attacker cannot replay a proof, or return it to its author. With certificates, the
+ * cluster key is optional, and the proofs are empty. A probe ends after WELCOME.
  *
  * <p>Both say which format is the newest that they know. On this connection, they use the older one.
  *
- * <p>All frames have the {@link FrameFormat}, with at most {@link FrameFormat#HANDSHAKE_BYTES}. The caller limits the time.
+ * <p>All frames have the {@link FrameFormat}, with at most {@link FrameFormat#HANDSHAKE_BYTES}. The caller limits the
+ * time.
  */
 final class Handshake {
 
@@ -65,7 +66,9 @@ final class Handshake {
         JOIN,
         /** To ask for the other member's {@link Standing}. */
         PROBE,
-        /** To let the other member change the ensemble. The dialer may use the identity of any member, also of this one. */
+        /**
+         * To let the other member change the ensemble. The dialer may use the identity of any member, also of this one.
+         */
         CHANGE,
         /** To say that the cluster exists. A member with data says this to one that has refused it as unknown. */
         NOTICE

@@ -6,7 +6,10 @@ import java.util.concurrent.atomic.AtomicLong;
 /** The heap that all connections of a member share for received data, however many members there are. Thread-safe. */
 final class IncomingBudget {
 
-    /** A message of this size always passes, so that the long messages of others cannot end a connection with ordinary traffic. */
+    /**
+     * A message of this size always passes, so that the long messages of others cannot end a connection with ordinary
+     * traffic.
+     */
     static final int ORDINARY_BYTES = 2 * FrameFormat.PART_BYTES;
 
     /** The number of connections that can have their full limit at the same time. */
@@ -41,7 +44,10 @@ final class IncomingBudget {
         return FULL_SHARES * maxWaitingBytes / Math.max(FULL_SHARES, connections.get());
     }
 
-    /** Counts another part of a message that has {@code held} bytes so far. Returns {@code false} and counts nothing if it does not fit. */
+    /**
+     * Counts another part of a message that has {@code held} bytes so far. Returns {@code false} and counts nothing if
+     * it does not fit.
+     */
     boolean takePart(long held, int bytes) {
         if (partialBytes.addAndGet(bytes) > maxPartialBytes && held + bytes > ORDINARY_BYTES) {
             releaseParts(bytes);

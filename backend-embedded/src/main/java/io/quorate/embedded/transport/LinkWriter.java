@@ -58,7 +58,10 @@ final class LinkWriter {
     /** Whether the connection's thread is about to write the queue. */
     private boolean woken;
 
-    /** Creates a writer for a socket, including TLS. Any writing thread may call {@code onFailure}, which closes the connection. */
+    /**
+     * Creates a writer for a socket, including TLS. Any writing thread may call {@code onFailure}, which closes the
+     * connection.
+     */
     LinkWriter(
             String name,
             Socket socket,
@@ -94,7 +97,7 @@ final class LinkWriter {
      * Sends a message, unless the connection is being closed.
      *
      * @param flushed whether the caller will soon call {@link #flush}, which may make it unnecessary to wake the
-     * writing thread
+     *     writing thread
      * @return {@code false} if the other end does not read and counts as lost
      */
     boolean send(PeerMessage message, boolean flushed) {

@@ -14,7 +14,10 @@ final class MessageWriter {
     /** The size above which a proposal is split. */
     private static final long PROPOSAL_BYTES = 1 << 20;
 
-    /** The largest buffer that a connection keeps while it has nothing to write. A leader may have dozens of connections. */
+    /**
+     * The largest buffer that a connection keeps while it has nothing to write. A leader may have dozens of
+     * connections.
+     */
     private static final int KEPT_BYTES = 128 << 10;
 
     private final FrameWriter frames;
@@ -33,7 +36,7 @@ final class MessageWriter {
      * Writes a message.
      *
      * @param urgent returns messages that may overtake the content of a snapshot, or {@code null}. Each fits into one
-     * frame, and its meaning does not depend on the snapshot.
+     *     frame, and its meaning does not depend on the snapshot.
      */
     void write(PeerMessage message, Supplier<@Nullable PeerMessage> urgent) throws IOException {
         if (message instanceof PeerMessage.SnapshotChunk chunk) {

@@ -7,7 +7,10 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 
-/** The processes that have data of this cluster, but that this member has refused as unknown. One entry for each id. Thread-safe. */
+/**
+ * The processes that have data of this cluster, but that this member has refused as unknown. One entry for each id.
+ * Thread-safe.
+ */
 final class Notices {
 
     private static final Logger log = EscapingLogger.of(TcpNetwork.class);

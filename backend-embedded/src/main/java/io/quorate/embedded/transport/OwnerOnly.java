@@ -21,7 +21,7 @@ public final class OwnerOnly {
      * Checks a file or the target of a symbolic link. Does nothing on a file system without POSIX permissions.
      *
      * @throws IOException if other users may read or write it, with a command that corrects this, or if its permissions
-     * cannot be read
+     *     cannot be read
      */
     public static void check(Path file) throws IOException {
         if (Files.getFileAttributeView(file, PosixFileAttributeView.class) == null) {

@@ -13,7 +13,7 @@ import java.util.Optional;
  *
  * @param host a DNS name, or an IPv4 or IPv6 address without brackets
  * @param port the port, 0 to 65535. With 0, the system chooses one, which is only possible for this member's own
- * address.
+ *     address.
  */
 public record PeerAddress(String host, int port) {
 

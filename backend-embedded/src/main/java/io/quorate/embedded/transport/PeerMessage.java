@@ -18,8 +18,8 @@ public sealed interface PeerMessage {
      * <p>This holds for pings, pongs and notifications. A ping names the epoch, which the receiver knows from
      * LEADERINFO, and the last round, but no record. Only proposals, COMMIT and UPTODATE report commits, and they
      * overtake nothing, so a member never learns of a commit before the record. An early pong only says that its sender
-     * still follows. It does not count in a round, because a member that waits for its history has acknowledged nothing in this
-     * epoch. A notification belongs to an election, and neither end of such a connection takes part in one.
+     * still follows. It does not count in a round, because a member that waits for its history has acknowledged nothing
+     * in this epoch. A notification belongs to an election, and neither end of such a connection takes part in one.
      */
     default boolean isUrgent() {
         return this instanceof Protocol protocol
@@ -40,7 +40,10 @@ public sealed interface PeerMessage {
     @SuppressWarnings("ArrayRecordComponent") // Chunks are never compared.
     record SnapshotChunk(byte[] bytes) implements PeerMessage {}
 
-    /** Follows the last chunk of a snapshot, with the number and the size of all chunks. The protocol's message about it is next. */
+    /**
+     * Follows the last chunk of a snapshot, with the number and the size of all chunks. The protocol's message about it
+     * is next.
+     */
     record SnapshotEnd(LogPoint point, int chunks, long bytes) implements PeerMessage {}
 
     /** A request to the leader. */
@@ -113,15 +116,17 @@ public sealed interface PeerMessage {
     /** From the leader: the member with the smallest heap, and the size of the state that it can hold. */
     record StateRoom(int member, long bytes) implements PeerMessage {}
 
-    /** To the leader: change the members of the ensemble. The sender chooses the id. There is no answer to a success. */
+    /**
+     * To the leader: change the members of the ensemble. The sender chooses the id. There is no answer to a success.
+     */
     record ChangeMembers(long id, MemberChange change) implements ToLeader {}
 
     /** From the leader: it did not change the members. */
     record ChangeRefused(long id, String reason) implements PeerMessage {}
 
     /**
-     * To any member: the members according to the sender's state at an index. A receiver that was away while they changed may
-     * need this to find the leader.
+     * To any member: the members according to the sender's state at an index. A receiver that was away while they
+     * changed may need this to find the leader.
      */
     record KnownMembers(long index, MemberList members) implements PeerMessage {}
 

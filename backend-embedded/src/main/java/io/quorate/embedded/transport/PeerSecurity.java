@@ -44,8 +44,8 @@ public interface PeerSecurity {
     Secured secure(Socket socket, boolean accepted) throws IOException;
 
     /**
-     * Returns whether a certificate with the identity of a member needs no further check. A host name is not enough, because
-     * other programs on that host may have it, too.
+     * Returns whether a certificate with the identity of a member needs no further check. A host name is not enough,
+     * because other programs on that host may have it, too.
      */
     default boolean isConclusive(PeerCertificate shown, int member) {
         return false;
@@ -55,8 +55,8 @@ public interface PeerSecurity {
     default void learn(MemberList members) {}
 
     /**
-     * Returns this end of TLS for a connection that a ZooKeeper client has opened. The client has to show a certificate that a trusted authority has
-     * signed.
+     * Returns this end of TLS for a connection that a ZooKeeper client has opened. The client has to show a certificate
+     * that a trusted authority has signed.
      *
      * @throws IllegalStateException if this member has no certificate
      */

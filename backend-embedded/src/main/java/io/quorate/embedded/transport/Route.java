@@ -3,8 +3,9 @@ package io.quorate.embedded.transport;
 import java.util.List;
 
 /**
- * Chooses between the recorded and the configured address of a member. It prefers the one that worked last, and tries the other
- * one rarely, because an attempt at a machine that is gone takes long. Confined to the thread that connects to the member.
+ * Chooses between the recorded and the configured address of a member. It prefers the one that worked last, and tries
+ * the other one rarely, because an attempt at a machine that is gone takes long. Confined to the thread that connects
+ * to the member.
  */
 final class Route {
 

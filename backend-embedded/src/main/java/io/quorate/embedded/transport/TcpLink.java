@@ -43,7 +43,9 @@ final class TcpLink {
     private long waitingRead;
     private long silentNanos;
 
-    /** Creates a connection without starting its threads. The raw socket, without TLS, can be closed without blocking. */
+    /**
+     * Creates a connection without starting its threads. The raw socket, without TLS, can be closed without blocking.
+     */
     TcpLink(
             TcpTransport transport,
             TcpSettings settings,

@@ -29,10 +29,10 @@ import org.slf4j.Logger;
 /**
  * A member's port, and its connections to the ports of the others, for all runs of the member in this process.
  *
- * <p>One thread accepts connections. Each handshake has a thread of its own, of which there are at most {@link
- * TcpSettings#MAX_HANDSHAKES}. Only an authenticated connection reaches a {@link TcpTransport}. For each member with a
- * smaller id, another thread connects to it. These threads run until the port is closed. If the system has no threads
- * or file descriptors left, they try again. Thread-safe.
+ * <p>One thread accepts connections. Each handshake has a thread of its own, of which there are at most
+ * {@link TcpSettings#MAX_HANDSHAKES}. Only an authenticated connection reaches a {@link TcpTransport}. For each member
+ * with a smaller id, another thread connects to it. These threads run until the port is closed. If the system has no
+ * threads or file descriptors left, they try again. Thread-safe.
  */
 public final class TcpNetwork implements Network, Closeable {
 
@@ -250,7 +250,10 @@ public final class TcpNetwork implements Network, Closeable {
         }
     }
 
-    /** Ends silent connections. If this thread comes late, the process may have been paused, and the delay does not count. */
+    /**
+     * Ends silent connections. If this thread comes late, the process may have been paused, and the delay does not
+     * count.
+     */
     private void closeSilent() {
         long now = settings.now();
         long nanos = Math.min(now - lastSweep, TimeUnit.MILLISECONDS.toNanos(2 * SWEEP_MILLIS));
@@ -261,7 +264,10 @@ public final class TcpNetwork implements Network, Closeable {
         }
     }
 
-    /** Looks up the names of the members. This one never connects to those with larger ids, and would take them for strangers. */
+    /**
+     * Looks up the names of the members. This one never connects to those with larger ids, and would take them for
+     * strangers.
+     */
     private void lookUpNames() {
         List<PeerAddress> names = settings.members().all().values().stream()
                 .filter(member -> member.literal().isEmpty())
@@ -403,7 +409,8 @@ public final class TcpNetwork implements Network, Closeable {
      * Lets a member carry out a command, and waits for the answer. Needs no open port.
      *
      * @return the reason of a failure, or an empty text
-     * @throws IOException if the member cannot be reached, or one of the two refuses the other, or there is no answer in time
+     * @throws IOException if the member cannot be reached, or one of the two refuses the other, or there is no answer
+     *     in time
      */
     public static String ask(TcpSettings settings, int member, String command, Duration timeout) throws IOException {
         Handshake handshake = new Handshake(
@@ -523,7 +530,8 @@ public final class TcpNetwork implements Network, Closeable {
     /**
      * Asks all other members whether a member with an empty directory may start as a new one, see {@link ClusterStart}.
      *
-     * @param mayBegin whether the configured members can begin a cluster; otherwise this one waits for an established one
+     * @param mayBegin whether the configured members can begin a cluster; otherwise this one waits for an established
+     *     one
      * @param answer called once, on a thread of this port, which it must not block for long
      * @throws IllegalStateException if the system has no thread left
      */

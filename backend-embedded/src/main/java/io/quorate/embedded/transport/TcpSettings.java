@@ -76,12 +76,17 @@ public record TcpSettings(
         }
     }
 
-    /** Returns the number of bytes that may wait for a receiver. If more wait and it reads nothing for too long, the connection is closed. */
+    /**
+     * Returns the number of bytes that may wait for a receiver. If more wait and it reads nothing for too long, the
+     * connection is closed.
+     */
     long maxOutgoingBytes() {
         return Math.min(64L << 20, heapBytes / 16);
     }
 
-    /** Returns the number of bytes that may wait even for a receiver that reads slowly. It protects the sender's memory. */
+    /**
+     * Returns the number of bytes that may wait even for a receiver that reads slowly. It protects the sender's memory.
+     */
     long maxSlowBytes() {
         return Math.min(256L << 20, heapBytes / 8);
     }

@@ -206,7 +206,9 @@ final class TcpTransport implements Transport {
         unfinished.forEach(TcpLink::abort);
     }
 
-    /** Ends the connections whose other end is {@linkplain TcpLink#closeIfSilent silent}. Only one thread may call this. */
+    /**
+     * Ends the connections whose other end is {@linkplain TcpLink#closeIfSilent silent}. Only one thread may call this.
+     */
     void closeSilent(long nanos) {
         unfinished.forEach(link -> link.closeIfSilent(nanos));
     }

@@ -2,7 +2,6 @@ package io.quorate.embedded.transport;
 
 import static io.quorate.internal.Printable.printable;
 
-import io.quorate.Bytes;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.internal.PlainText;
 import java.io.ByteArrayInputStream;

@@ -25,8 +25,8 @@ public interface Transport {
     }
 
     /**
-     * Begins to connect and to accept connections. Any thread may call {@code onArrival}, which reports that {@link
-     * #poll} has a result.
+     * Begins to connect and to accept connections. Any thread may call {@code onArrival}, which reports that
+     * {@link #poll} has a result.
      */
     void open(Runnable onArrival);
 

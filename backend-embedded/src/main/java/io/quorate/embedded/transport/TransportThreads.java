@@ -46,7 +46,8 @@ final class TransportThreads {
     }
 
     /**
-     * Starts a thread for a task, if there are fewer than {@code max} threads with its name. Only one thread may call this.
+     * Starts a thread for a task, if there are fewer than {@code max} threads with its name. Only one thread may call
+     * this.
      *
      * @throws IllegalStateException if there are not, or the system has no thread left
      */

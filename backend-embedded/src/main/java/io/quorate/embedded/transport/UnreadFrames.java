@@ -27,7 +27,7 @@ final class UnreadFrames {
      * Returns the number of bytes that may be unread.
      *
      * @param read the number of frames that the other end has read. A number above that of the written frames proves
-     * nothing.
+     *     nothing.
      */
     long bytes(long read) {
         if (read > written) {

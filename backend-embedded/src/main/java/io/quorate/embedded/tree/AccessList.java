@@ -5,10 +5,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says who may do what with a node, as ZooKeeper's access control lists do. It binds the clients of a ZooKeeper port. The sessions of this
- * process may read and change every node.
+ * Says who may do what with a node, as ZooKeeper's access control lists do. It binds the clients of a ZooKeeper port.
+ * The sessions of this process may read and change every node.
  *
- * <p>Immutable. One request may use the same list thousands of times, so a list caches what it computes from all its grants.
+ * <p>Immutable. One request may use the same list thousands of times, so a list caches what it computes from all its
+ * grants.
  */
 public final class AccessList {
 
@@ -71,7 +72,8 @@ public final class AccessList {
      * Identities that a client has proven, or to which an access list gives rights.
      *
      * @param scheme {@code world}, {@code ip}, {@code digest} or {@code x509}
-     * @param name what the scheme makes of it: an address, a user with the hash of the password, or the subject of a certificate
+     * @param name what the scheme makes of it: an address, a user with the hash of the password, or the subject of a
+     *     certificate
      */
     public record Identity(String scheme, String name) {
 
@@ -170,7 +172,8 @@ public final class AccessList {
     /**
      * Returns whether a client has one of the permissions, given by their sum.
      *
-     * @param client an unmodifiable list with at most one address; repeated checks with the same object take constant time
+     * @param client an unmodifiable list with at most one address; repeated checks with the same object take constant
+     *     time
      */
     public boolean allows(List<Identity> client, int permissions) {
         if (isOpen() || client.contains(SUPER_USER)) {

@@ -3,7 +3,8 @@ package io.quorate.embedded.tree;
 import org.jspecify.annotations.Nullable;
 
 /**
- * IP addresses whose first bits are equal. A permission check parses up to a thousand of them, so the parser creates no strings.
+ * IP addresses whose first bits are equal. A permission check parses up to a thousand of them, so the parser creates no
+ * strings.
  *
  * @param width 32 for IPv4, 128 for IPv6
  * @param high the first 64 bits of an address; those of IPv4 are followed by zeros
@@ -73,7 +74,9 @@ record AddressRange(int width, long high, long low, int bits) {
         return new AddressRange(2 * Long.SIZE, halves[0], halves[1], 2 * Long.SIZE);
     }
 
-    /** Reads the separated numbers in a part of a text. Returns their count, or -1 if they are malformed or too many. */
+    /**
+     * Reads the separated numbers in a part of a text. Returns their count, or -1 if they are malformed or too many.
+     */
     private static int numbers(String text, int from, int to, char separator, int radix, int[] numbers) {
         int count = 0;
         int digits = 0;

@@ -77,7 +77,10 @@ record BatchDraft(Draft draft, List<AccessList.Identity> client, StatedRevisions
                 : new Result.Failed(Result.Reason.UNEXPECTED_REVISION, position);
     }
 
-    /** Returns why an operation on a node fails, or {@code null}. It needs a permission of the node itself or of its parent. */
+    /**
+     * Returns why an operation on a node fails, or {@code null}. It needs a permission of the node itself or of its
+     * parent.
+     */
     private @Nullable Result check(
             int position, @Nullable PendingNode guard, int permission, @Nullable PendingNode node, int version) {
         if (guard != null && !guard.access.allows(client, permission)) {

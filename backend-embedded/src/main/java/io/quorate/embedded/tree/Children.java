@@ -27,10 +27,11 @@ final class Children {
     Znode last;
 
     /**
-     * Adds a node that no other child is newer than, except those of the same transaction. A search for its place would take quadratic time
-     * in a large transaction.
+     * Adds a node that no other child is newer than, except those of the same transaction. A search for its place would
+     * take quadratic time in a large transaction.
      *
-     * @return whether it is in order; if not, the caller {@linkplain #sortFrom sorts} the new children when the transaction ends
+     * @return whether it is in order; if not, the caller {@linkplain #sortFrom sorts} the new children when the
+     *     transaction ends
      */
     boolean add(Znode node) {
         Znode before = last;

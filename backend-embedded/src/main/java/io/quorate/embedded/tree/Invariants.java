@@ -15,8 +15,8 @@ import java.util.Set;
  *       number is the parent's count.
  *   <li>{@code czxid <= mzxid} and {@code czxid <= pzxid}. Neither is above the applied index, and {@code pzxid} is at
  *       least the {@code czxid} of each child.
- *   <li>An ephemeral node has no children and an open owner. Each session's set contains exactly its ephemeral nodes, and
- *       counts the bytes of their paths.
+ *   <li>An ephemeral node has no children and an open owner. Each session's set contains exactly its ephemeral nodes,
+ *       and counts the bytes of their paths.
  *   <li>The numbers of nodes and bytes, the digest, and the sets of reapable nodes match the nodes and sessions.
  *   <li>A session's id is an applied index.
  * </ol>

@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A change of one node in a {@link Txn}.
  *
- * <p>The position of a change in its transaction is its <em>ordinal</em>. Index and ordinal identify it. The members
- * of a process share the arrays, so do not modify them. Two changes with equal arrays are not equal.
+ * <p>The position of a change in its transaction is its <em>ordinal</em>. Index and ordinal identify it. The members of
+ * a process share the arrays, so do not modify them. Two changes with equal arrays are not equal.
  */
 public sealed interface NodeChange {
 
@@ -19,7 +19,8 @@ public sealed interface NodeChange {
      * @param data its value, or {@code null} for none
      * @param kind its kind; an ephemeral node belongs to the transaction's session
      * @param ttlMillis its time to live in milliseconds; 0 unless the kind is {@link NodeKind#TTL}
-     * @param sequential whether it advances the parent's sequence counter; every creation does, but for those in logs of early versions
+     * @param sequential whether it advances the parent's sequence counter; every creation does, but for those in logs
+     *     of early versions
      * @param access its access list
      */
     @SuppressWarnings("ArrayRecordComponent") // Copying the many and large values would be expensive.

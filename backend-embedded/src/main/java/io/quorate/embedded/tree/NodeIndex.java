@@ -7,11 +7,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds a node by its whole path, without a walk from the root.
  *
- * <p>The table uses open addressing with linear probing, and a removal moves later entries back (Knuth, The Art of Computer Programming,
- * volume 3, section 6.4, algorithm R). It stores the hash of each path beside the node, so a lookup does not load the nodes that it passes.
+ * <p>The table uses open addressing with linear probing, and a removal moves later entries back (Knuth, The Art of
+ * Computer Programming, volume 3, section 6.4, algorithm R). It stores the hash of each path beside the node, so a
+ * lookup does not load the nodes that it passes.
  *
- * <p>A client can choose many paths with the same hash. A search therefore ends after {@value #MAX_PROBES} slots, and a node that finds no
- * free one goes into a {@link HashMap}, which keeps colliding strings in a balanced tree.
+ * <p>A client can choose many paths with the same hash. A search therefore ends after {@value #MAX_PROBES} slots, and a
+ * node that finds no free one goes into a {@link HashMap}, which keeps colliding strings in a balanced tree.
  */
 final class NodeIndex {
 

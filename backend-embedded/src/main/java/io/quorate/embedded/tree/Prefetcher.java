@@ -5,11 +5,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Loads the nodes and sessions of the next few writes into the processor's cache. It changes nothing, and no result depends on it.
+ * Loads the nodes and sessions of the next few writes into the processor's cache. It changes nothing, and no result
+ * depends on it.
  *
- * <p>In a large state, a write waits for the main memory several times, because each object names the next one. A short loop over many
- * writes lets the processor wait for all of them at once (group prefetching: Chen, Ailamaki, Gibbons, Mowry: "Improving Hash Join Performance
- * through Prefetching", ICDE 2004). Java has no prefetch instruction, so the loops read fields and add them up.
+ * <p>In a large state, a write waits for the main memory several times, because each object names the next one. A short
+ * loop over many writes lets the processor wait for all of them at once (group prefetching: Chen, Ailamaki, Gibbons,
+ * Mowry: "Improving Hash Join Performance through Prefetching", ICDE 2004). Java has no prefetch instruction, so the
+ * loops read fields and add them up.
  *
  * <p>Confined to the thread of the state machine.
  */
@@ -73,7 +75,10 @@ public final class Prefetcher {
         sessionCount = 0;
     }
 
-    /** Each loop takes one step from the slot towards the value, so that the processor has many independent reads before it. */
+    /**
+     * Each loop takes one step from the slot towards the value, so that the processor has many independent reads before
+     * it.
+     */
     private long loadNodes(NodeIndex index) {
         long sum = 0;
         for (int i = 0; i < pathCount; i++) {

@@ -105,11 +105,11 @@ public sealed interface Request {
     }
 
     /**
-     * A request of a session that does not number its operations. ZooKeeper's clients never repeat a request: after a lost connection they
-     * send other ones over the next connection.
+     * A request of a session that does not number its operations. ZooKeeper's clients never repeat a request: after a
+     * lost connection they send other ones over the next connection.
      *
-     * <p>A request may be under way when its client has lost the connection, and must not take effect after later ones. So the leader
-     * refuses what comes over any other connection than the last one that was {@linkplain Claim claimed}.
+     * <p>A request may be under way when its client has lost the connection, and must not take effect after later ones.
+     * So the leader refuses what comes over any other connection than the last one that was {@linkplain Claim claimed}.
      */
     sealed interface Unnumbered extends OfSession {
 
@@ -182,7 +182,7 @@ public sealed interface Request {
      * Creates a ticket in each of several queues, or in none.
      *
      * @param queues the queues, at least one, all different and not {@link Key#ROOT}; missing queues and parents are
-     * created as containers
+     *     created as containers
      * @param label the label of the tickets, see {@link TicketName}
      * @param id the random id of the tickets, see {@link TicketName}
      * @param value the value of each ticket, or {@code null} for none

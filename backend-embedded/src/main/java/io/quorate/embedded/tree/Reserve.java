@@ -4,11 +4,12 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Keeps a part of the state's limits from the clients of ZooKeeper ports, so that the members' own clients can always work.
+ * Keeps a part of the state's limits from the clients of ZooKeeper ports, so that the members' own clients can always
+ * work.
  *
- * <p>Port clients cannot use the last eighth of the sessions, nodes, children and bytes. The eighth of the sessions before that is only for
- * addresses with few sessions, so that one machine cannot lock out the others. The leader never ends a session to make room: its client may
- * hold a lease.
+ * <p>Port clients cannot use the last eighth of the sessions, nodes, children and bytes. The eighth of the sessions
+ * before that is only for addresses with few sessions, so that one machine cannot lock out the others. The leader never
+ * ends a session to make room: its client may hold a lease.
  */
 final class Reserve {
 

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A session with its nodes and the answers that its client has not acknowledged.
  *
- * <p>The answers are in two ring buffers, at the positions of their operations. A successful write stores no reference there. The garbage
- * collector would have to track it, on each member and for each session.
+ * <p>The answers are in two ring buffers, at the positions of their operations. A successful write stores no reference
+ * there. The garbage collector would have to track it, on each member and for each session.
  */
 final class SessionRecord {
 

@@ -52,7 +52,7 @@ public final class SnapshotLoader {
      * Returns the state after the last chunk.
      *
      * @throws MalformedDataException if the snapshot is incomplete or inconsistent, or its digest differs from the
-     * header's
+     *     header's
      */
     public StateMachine finish() {
         if (!ended) {

@@ -14,13 +14,14 @@ import org.jspecify.annotations.Nullable;
  * nothing is copied twice, and a transaction at most pays for the records of the nodes that it changes. The order of
  * the records depends on the concurrent transactions, but the loaded state does not.
  *
- * <p>Use it on the thread of the state machine. Call {@link #advance} and {@link #take} until it {@link #isEnded}, or {@link #close} it.
+ * <p>Use it on the thread of the state machine. Call {@link #advance} and {@link #take} until it {@link #isEnded}, or
+ * {@link #close} it.
  */
 public final class SnapshotWriter implements AutoCloseable {
 
     /**
-     * The version of the format. If you raise it, also raise that of the snapshot files, as with {@link
-     * TxnCodec#VERSION}. Version 1 had no access lists and no members.
+     * The version of the format. If you raise it, also raise that of the snapshot files, as with
+     * {@link TxnCodec#VERSION}. Version 1 had no access lists and no members.
      */
     public static final int VERSION = 2;
 
@@ -82,7 +83,10 @@ public final class SnapshotWriter implements AutoCloseable {
         return ended;
     }
 
-    /** Returns the chunks since the last call, and begins the next one. Each exceeds {@value #MAX_CHUNK} bytes by at most one record. */
+    /**
+     * Returns the chunks since the last call, and begins the next one. Each exceeds {@value #MAX_CHUNK} bytes by at
+     * most one record.
+     */
     public List<byte[]> take() {
         cut();
         List<byte[]> chunks = List.copyOf(complete);

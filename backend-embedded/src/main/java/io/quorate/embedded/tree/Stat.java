@@ -5,8 +5,8 @@ package io.quorate.embedded.tree;
  *
  * @param czxid the index of the transaction that created the node
  * @param mzxid the index of the last transaction that created or updated it
- * @param pzxid the index of the last transaction that created or deleted one of its children; at first its {@code
- * czxid}
+ * @param pzxid the index of the last transaction that created or deleted one of its children; at first its
+ *     {@code czxid}
  * @param ctime the time of its creation, in milliseconds of the leader's wall clock
  * @param mtime the time of its last update
  * @param version the number of updates; wraps around

@@ -54,7 +54,7 @@ public final class StateMachine {
      * Applies the transaction at the next index.
      *
      * @throws IllegalStateException if the index is not the next one, or if the transaction does not fit the state. In
-     * this case the state has diverged from the leader's, and the member must halt.
+     *     this case the state has diverged from the leader's, and the member must halt.
      */
     public void apply(long index, Txn txn) {
         if (index != appliedIndex + 1) {
@@ -168,7 +168,8 @@ public final class StateMachine {
     }
 
     /**
-     * Returns what the log says about the ensemble. It is a part of the state, because the records about it are deleted one day.
+     * Returns what the log says about the ensemble. It is a part of the state, because the records about it are deleted
+     * one day.
      */
     public Roster roster() {
         return roster;

@@ -15,7 +15,7 @@ import io.quorate.spi.Capabilities;
  * @param sessions the largest number of sessions
  * @param ephemerals the largest number of nodes that one session owns
  * @param ephemeralPathBytes the most bytes in the paths of these nodes, so that the transaction that closes the session
- * fits
+ *     fits
  * @param results the number of stored results for each session, and thus of its concurrent operations
  */
 public record TreeLimits(

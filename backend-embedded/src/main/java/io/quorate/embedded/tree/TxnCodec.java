@@ -11,10 +11,15 @@ import java.util.List;
  */
 public final class TxnCodec {
 
-    /** The first byte, as long as some member may run a release that knows no newer one. Version 1 had no access lists. */
+    /**
+     * The first byte, as long as some member may run a release that knows no newer one. Version 1 had no access lists.
+     */
     public static final int VERSION = 2;
 
-    /** The first byte since {@linkplain ZabConfig#NEWEST_FORMAT format 2}. The result follows the changes, and need not repeat them. */
+    /**
+     * The first byte since {@linkplain ZabConfig#NEWEST_FORMAT format 2}. The result follows the changes, and need not
+     * repeat them.
+     */
     public static final int SHORT_VERSION = 3;
 
     private static final int NO_OP = 0;

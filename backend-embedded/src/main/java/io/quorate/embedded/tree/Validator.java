@@ -41,7 +41,9 @@ public final class Validator {
     final Pending pending;
     private final TxnCodec codec = new TxnCodec();
 
-    /** The sessions by password. A client that repeats its request because the answer was lost opens no second session. */
+    /**
+     * The sessions by password. A client that repeats its request because the answer was lost opens no second session.
+     */
     private final Map<ByteBuffer, Long> sessions = new HashMap<>();
 
     /** The connection over which each session is heard that does not number its operations. */
@@ -331,7 +333,10 @@ public final class Validator {
         return judgeBatch((Request.Batch) request, session, index, nowMillis);
     }
 
-    /** A batch that changes nothing needs no transaction. Its answer is true once all proposals are applied on which it was judged. */
+    /**
+     * A batch that changes nothing needs no transaction. Its answer is true once all proposals are applied on which it
+     * was judged.
+     */
     private Verdict judgeBatch(Request.Batch batch, PendingSession session, long index, long nowMillis) {
         Draft draft = new Draft(pending, portLimits, index, session);
         // Other servers may have admitted the clients to larger values than this ensemble's own.
@@ -358,7 +363,10 @@ public final class Validator {
 
     // ---- reaping
 
-    /** Lets a {@link Request.Reap} also remove the containers that never had a child and were last modified before a time. */
+    /**
+     * Lets a {@link Request.Reap} also remove the containers that never had a child and were last modified before a
+     * time.
+     */
     public void allowReapingUnusedBefore(long millis) {
         unusedBeforeMillis = millis;
     }

@@ -1,6 +1,9 @@
 package io.quorate.embedded.tree;
 
-/** The leader's reaction to a request. It proposes a {@link Txn} at the given index, and answers when that index is applied. */
+/**
+ * The leader's reaction to a request. It proposes a {@link Txn} at the given index, and answers when that index is
+ * applied.
+ */
 public sealed interface Verdict permits Txn, Verdict.Answer, Verdict.Nothing {
 
     /**
@@ -8,7 +11,7 @@ public sealed interface Verdict permits Txn, Verdict.Answer, Verdict.Nothing {
      * applied: if its leadership ends first, the answer is void.
      *
      * @param index the transaction that the answer results from, and the revision of a success; 0 if the leader may
-     * answer at once
+     *     answer at once
      * @param result the answer
      */
     record Answer(long index, Result result) implements Verdict {}

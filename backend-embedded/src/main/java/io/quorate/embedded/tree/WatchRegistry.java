@@ -13,8 +13,8 @@ import java.util.Set;
  * The watches of the sessions that this member serves. They are not part of the replicated state.
  *
  * <p>A change finds its watches by its path and those of the nodes above. The time depends on the depth of the path and
- * on the number of notified watches, but not on the total number of watches. Use the registry on the thread of the state
- * machine.
+ * on the number of notified watches, but not on the total number of watches. Use the registry on the thread of the
+ * state machine.
  */
 public final class WatchRegistry {
 

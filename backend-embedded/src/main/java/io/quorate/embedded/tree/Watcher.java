@@ -9,7 +9,8 @@ import java.util.function.ObjLongConsumer;
  * A watch of a session that this member serves.
  *
  * @param key the watched key, absolute
- * @param listener receives all changes of one transaction that concern the watch, in order, and the index of the transaction. The registry calls
- *     it on the thread of the state machine before the next transaction is applied. It must not add or remove watches, or modify the shared list
+ * @param listener receives all changes of one transaction that concern the watch, in order, and the index of the
+ *     transaction. The registry calls it on the thread of the state machine before the next transaction is applied. It
+ *     must not add or remove watches, or modify the shared list
  */
 public record Watcher(long session, Key key, Watch.Scope scope, ObjLongConsumer<List<NodeChange>> listener) {}

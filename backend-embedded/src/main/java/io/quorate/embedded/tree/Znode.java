@@ -40,7 +40,9 @@ final class Znode {
 
     NodeKind kind;
 
-    /** The value in its first {@link #dataLength} bytes. {@link #setData} overwrites it, so no other object may keep it. */
+    /**
+     * The value in its first {@link #dataLength} bytes. {@link #setData} overwrites it, so no other object may keep it.
+     */
     byte @Nullable [] array;
 
     private byte spareBytes;
@@ -97,8 +99,9 @@ final class Znode {
     }
 
     /**
-     * Copies a value into the node, and reuses the array if the value is about as long as the last ones. The garbage collector has to
-     * track each new array that an old node refers to. In a large state, that would take about a quarter of the processor time.
+     * Copies a value into the node, and reuses the array if the value is about as long as the last ones. The garbage
+     * collector has to track each new array that an old node refers to. In a large state, that would take about a
+     * quarter of the processor time.
      */
     void setData(byte @Nullable [] value) {
         if (value == null) {
@@ -183,7 +186,10 @@ final class Znode {
         return OVERHEAD_BYTES + owned + longPath + nameLength + dataLength + access.sizeInBytes();
     }
 
-    /** Uses the access list of the parent or of the previous sibling if it is equal. It mostly is, and one list takes less memory than many. */
+    /**
+     * Uses the access list of the parent or of the previous sibling if it is equal. It mostly is, and one list takes
+     * less memory than many.
+     */
     void shareAccess() {
         if (parent != null && access.equals(parent.access)) {
             access = parent.access;

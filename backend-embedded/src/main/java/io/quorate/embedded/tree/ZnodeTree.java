@@ -11,16 +11,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * All nodes, with their number, size and digest.
  *
- * <p>{@link #create}, {@link #update}, {@link #permit} and {@link #delete} maintain the index and the totals, and notify the current snapshot
- * before they change a node.
+ * <p>{@link #create}, {@link #update}, {@link #permit} and {@link #delete} maintain the index and the totals, and
+ * notify the current snapshot before they change a node.
  *
  * <p>The digest is a sum of hashes, and callers ask for it about once in a thousand transactions. A changed node
- * therefore leaves the sum. It is hashed again when a caller asks, or when enough changed nodes have accumulated. Its value
- * leaves the sum only if that changes: a node of 1 MB may gain thousands of children in one transaction.
+ * therefore leaves the sum. It is hashed again when a caller asks, or when enough changed nodes have accumulated. Its
+ * value leaves the sum only if that changes: a node of 1 MB may gain thousands of children in one transaction.
  */
 final class ZnodeTree {
 
-    /** The largest number of nodes outside the sum. It is so small that they are still in the processor's cache when they are hashed. */
+    /**
+     * The largest number of nodes outside the sum. It is so small that they are still in the processor's cache when
+     * they are hashed.
+     */
     static final int MAX_UNSUMMED = 64;
 
     final Znode root = new Znode(null, "", NodeKind.PERSISTENT);

@@ -25,8 +25,8 @@
  * // When a leadership ends: validator = null. This forgets its proposals.
  * }</pre>
  *
- * <p><em>Validation</em> judges a request on the state after all earlier proposals. It puts everything that depends on a
- * clock, on limits or on this judgement into the transaction: times, missing parents, ticket numbers, the order of
+ * <p><em>Validation</em> judges a request on the state after all earlier proposals. It puts everything that depends on
+ * a clock, on limits or on this judgement into the transaction: times, missing parents, ticket numbers, the order of
  * deletions, and the result. A failure becomes a transaction as well. It is correct only at its position in the log. If
  * the leader judged a retry again, the operation could succeed after later operations of the client.
  *
@@ -35,8 +35,9 @@
  * <h2>Exactly once</h2>
  *
  * <p>A session numbers its operations without gaps. The leader executes the next number, answers a smaller one from the
- * stored results, and refuses a larger one until the missing operations have arrived. The members keep a result until the client
- * acknowledges it. The leader refuses further operations of a client that acknowledges nothing, so no result is lost.
+ * stored results, and refuses a larger one until the missing operations have arrived. The members keep a result until
+ * the client acknowledges it. The leader refuses further operations of a client that acknowledges nothing, so no result
+ * is lost.
  *
  * <h2>Invariants</h2>
  *
@@ -45,7 +46,8 @@
  * <ul>
  *   <li>Members at equal indexes have equal digests.
  *   <li>The end of a session removes exactly its nodes, at one index.
- *   <li>The revision of a ticket is above those of all earlier tickets of its queue, even if the queue was removed in between.
+ *   <li>The revision of a ticket is above those of all earlier tickets of its queue, even if the queue was removed in
+ *       between.
  *   <li>A snapshot and the later transactions result in the same state as all transactions.
  * </ul>
  *
@@ -54,11 +56,13 @@
  * <ul>
  *   <li>Pending proposals are an overlay over the applied state, like ZooKeeper's outstanding changes, and not a second
  *       tree. When a leadership ends, the leader drops one object.
- *   <li>A snapshot saves a node before it changes, and the tree is not copied on write. This needs one walk over a mutable tree,
- *       costs nothing while no snapshot is in progress, and otherwise at most the records of the changed nodes.
- *   <li>Children are a list in creation order, not a sorted map. A listing needs no sorting, and a
- *       queue stays in order even when its sequence numbers wrap around.
- *   <li>One hash table finds all nodes by their paths. In a large state, each step of a walk from the root would wait for the main memory.
+ *   <li>A snapshot saves a node before it changes, and the tree is not copied on write. This needs one walk over a
+ *       mutable tree, costs nothing while no snapshot is in progress, and otherwise at most the records of the changed
+ *       nodes.
+ *   <li>Children are a list in creation order, not a sorted map. A listing needs no sorting, and a queue stays in order
+ *       even when its sequence numbers wrap around.
+ *   <li>One hash table finds all nodes by their paths. In a large state, each step of a walk from the root would wait
+ *       for the main memory.
  * </ul>
  */
 @NullMarked

@@ -7,7 +7,7 @@ package io.quorate.embedded.zab;
  * @param history the outline of the log
  * @param snapshot the point of the last snapshot, or the genesis; not before the base of the log
  * @param disk the number of the disk. A member gets a new number with a new disk, and when its disk has lost its
- * content.
+ *     content.
  * @param roster the disks that count according to the snapshot and the whole log after it
  */
 public record DurableState(EpochPromise promise, History history, LogPoint snapshot, long disk, Roster roster) {

@@ -6,9 +6,10 @@ import java.util.List;
  * The actions that a step of {@link ZabPeer} requests from its environment.
  *
  * <p>The peer calls these methods during the step, on the same thread. They must not call the peer, and must not block:
- * queue everything that takes time. The sends on one connection, including {@link #sendHistory} and {@link
- * #sendSnapshot}, keep the order of the calls, and so do the storage operations. Sends and storage operations need no
- * common order: if a message must not leave before an fsync, the peer sends it only after the completion of that fsync.
+ * queue everything that takes time. The sends on one connection, including {@link #sendHistory} and
+ * {@link #sendSnapshot}, keep the order of the calls, and so do the storage operations. Sends and storage operations
+ * need no common order: if a message must not leave before an fsync, the peer sends it only after the completion of
+ * that fsync.
  */
 public interface Effects {
 
@@ -31,8 +32,8 @@ public interface Effects {
     void close(long connection, String reason);
 
     /**
-     * Completes all earlier storage operations, and then reports the content of the disk by {@link
-     * StorageCompletion.Settled}.
+     * Completes all earlier storage operations, and then reports the content of the disk by
+     * {@link StorageCompletion.Settled}.
      */
     void settle(long generation);
 
@@ -51,8 +52,8 @@ public interface Effects {
     void truncate(long generation, long lastIndex);
 
     /**
-     * Atomically replaces the log, the snapshot and the state by the snapshot whose content preceded the last {@link
-     * Message.Snapshot}, and reports {@link StorageCompletion.SnapshotInstalled}.
+     * Atomically replaces the log, the snapshot and the state by the snapshot whose content preceded the last
+     * {@link Message.Snapshot}, and reports {@link StorageCompletion.SnapshotInstalled}.
      */
     void installSnapshot(long generation, LogPoint point);
 
@@ -66,19 +67,23 @@ public interface Effects {
     void apply(long applied, long through);
 
     /**
-     * Reports why the leader did not make the change of an {@link Event.ChangeMembers}. There is no report of a success:
-     * the change is complete when the committed {@link MemberList} has its result.
+     * Reports why the leader did not make the change of an {@link Event.ChangeMembers}. There is no report of a
+     * success: the change is complete when the committed {@link MemberList} has its result.
      */
     default void changeRefused(long ticket, String reason) {}
 
-    /** Reports that the leader refuses this member until an operator acts. The reason continues a sentence that begins with the member. */
+    /**
+     * Reports that the leader refuses this member until an operator acts. The reason continues a sentence that begins
+     * with the member.
+     */
     default void excluded(String reason) {}
 
     /**
      * Reports that a quorum answered a round that began after the {@link Event.BeginRound}. So no other leader was
      * established at that time. If the leader's role ends earlier, there is no report.
      *
-     * @param readIndex the {@linkplain ZabPeer#readIndex read index} at the time of the event; a read that reflects it is linearizable
+     * @param readIndex the {@linkplain ZabPeer#readIndex read index} at the time of the event; a read that reflects it
+     *     is linearizable
      */
     void roundConfirmed(long ticket, long readIndex);
 

@@ -52,8 +52,8 @@ public interface Event {
     }
 
     /**
-     * Another part of a snapshot or a history has left for a member, or a part of a snapshot has arrived from it. The timeout of the
-     * synchronization begins again.
+     * Another part of a snapshot or a history has left for a member, or a part of a snapshot has arrived from it. The
+     * timeout of the synchronization begins again.
      */
     record TransferProgress(int member) implements Event {}
 

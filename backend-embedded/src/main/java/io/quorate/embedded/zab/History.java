@@ -11,7 +11,8 @@ import java.util.List;
  * <ol>
  *   <li>The log contains all records with indexes in {@code (base.index, end.index]}.
  *   <li>{@code base} is the genesis, or the point of a snapshot that replaces all earlier records.
- *   <li>{@code epochStarts} are the points of the NEWLEADER records after {@code base}. Their epochs and indexes increase.
+ *   <li>{@code epochStarts} are the points of the NEWLEADER records after {@code base}. Their epochs and indexes
+ *       increase.
  *   <li>The epoch of {@code end} is that of the last epoch start, or of {@code base} if there is none.
  * </ol>
  *

@@ -50,7 +50,10 @@ final class LeaderLog {
         return end;
     }
 
-    /** Returns the members and disks that count according to the log, including records that are not yet durable or committed. */
+    /**
+     * Returns the members and disks that count according to the log, including records that are not yet durable or
+     * committed.
+     */
     Roster roster() {
         return roster;
     }

@@ -15,7 +15,10 @@ final class Learner {
         EPOCH_ACKED,
         /** The leader sent it the synchronization stream, and sends it every proposal since. */
         SYNCHRONIZING,
-        /** It acknowledged the stream ({@code ackldRecv}). Once the epoch is established, it gets UPTODATE, commits and rounds. */
+        /**
+         * It acknowledged the stream ({@code ackldRecv}). Once the epoch is established, it gets UPTODATE, commits and
+         * rounds.
+         */
         ACTIVE
     }
 

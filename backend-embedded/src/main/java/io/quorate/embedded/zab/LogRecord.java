@@ -77,7 +77,10 @@ public final class LogRecord {
         return payload;
     }
 
-    /** Returns the decoded payload, or {@code null} if the caller has to decode it. Only a record that this process has proposed has one. */
+    /**
+     * Returns the decoded payload, or {@code null} if the caller has to decode it. Only a record that this process has
+     * proposed has one.
+     */
     public @Nullable Object content() {
         return content;
     }

@@ -7,12 +7,12 @@ import org.jspecify.annotations.Nullable;
  * The role of a member that takes part in fast leader election.
  *
  * <p>Safety does not depend on the election: discovery protects the history, whichever member is elected. The algorithm
- * is the known one: members order votes by epoch, index and member id, and count them in rounds. Three changes avoid the
- * election of a member that could not lead:
+ * is the known one: members order votes by epoch, index and member id, and count them in rounds. Three changes avoid
+ * the election of a member that could not lead:
  *
  * <ol>
- *   <li>A member is a candidate only while it has two-way contact with a quorum in which no log is more recent. In a chain of
- *       members, the one at the end is no candidate, however recent its log is.
+ *   <li>A member is a candidate only while it has two-way contact with a quorum in which no log is more recent. In a
+ *       chain of members, the one at the end is no candidate, however recent its log is.
  *   <li>A member votes only for a candidate with which it has two-way contact, and relies only on the candidate's own
  *       messages about it.
  *   <li>If a leader does not reach broadcast, its followers avoid it for a while.

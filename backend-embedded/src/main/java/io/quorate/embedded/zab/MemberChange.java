@@ -14,7 +14,10 @@ public record MemberChange(Kind kind, int member, String address, String identit
 
     /** The kind of change. */
     public enum Kind {
-        /** Adds a member, which votes as soon as it has everything. A present voter gets another address, and keeps voting. */
+        /**
+         * Adds a member, which votes as soon as it has everything. A present voter gets another address, and keeps
+         * voting.
+         */
         ADD,
         /** Adds a member that never votes. */
         OBSERVE,

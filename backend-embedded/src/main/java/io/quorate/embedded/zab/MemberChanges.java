@@ -7,12 +7,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Changes the {@link Roster} of an ensemble on its leader: the members one at a time, their disks, and the format.
  *
- * <p>A list of members counts as soon as it is in a log. This is safe because a leader logs one only after a commit of its own epoch, when
- * the previous one is committed, and with at most one other voter.
+ * <p>A list of members counts as soon as it is in a log. This is safe because a leader logs one only after a commit of
+ * its own epoch, when the previous one is committed, and with at most one other voter.
  *
- * <p>Exactly one disk of each member counts. A member that returns with a new disk follows without a vote. The leader logs an ADMISSION
- * that names the disk. When that record is safe, the leader notifies the member, which notes the admission on its disk and counts from
- * then on.
+ * <p>Exactly one disk of each member counts. A member that returns with a new disk follows without a vote. The leader
+ * logs an ADMISSION that names the disk. When that record is safe, the leader notifies the member, which notes the
+ * admission on its disk and counts from then on.
  *
  * <p>The package comment has the proofs.
  */
@@ -146,8 +146,8 @@ final class MemberChanges {
     }
 
     /**
-     * Logs a list. A removed member must not get it before it is committed: if only that member had it, it would be more recent than
-     * all others, and could not lead them.
+     * Logs a list. A removed member must not get it before it is committed: if only that member had it, it would be
+     * more recent than all others, and could not lead them.
      */
     private void append(MemberList next) {
         for (Learner learner : learners.all()) {
@@ -162,7 +162,10 @@ final class MemberChanges {
 
     // The format.
 
-    /** Logs the newest format that all members know, if it is newer than the present one. The leader calls this at each tick. */
+    /**
+     * Logs the newest format that all members know, if it is newer than the present one. The leader calls this at each
+     * tick.
+     */
     void raiseFormat() {
         int common = peer.config.raisesTo();
         for (int id : members().members().keySet()) {

@@ -52,7 +52,10 @@ public record MemberList(SortedMap<Integer, Entry> members) {
             }
         }
 
-        /** Returns whether a text has a character up to {@code last}. Each first start runs this, and a stream would take longer. */
+        /**
+         * Returns whether a text has a character up to {@code last}. Each first start runs this, and a stream would
+         * take longer.
+         */
         private static boolean has(String text, int last) {
             for (int i = 0; i < text.length(); i++) {
                 if (text.charAt(i) <= last) {

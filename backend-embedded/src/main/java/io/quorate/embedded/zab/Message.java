@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
  * A message between the protocol cores of two members. The names are those of ZooKeeper, followed by those of the
  * paper.
  *
- * <p>Every message except {@link Notification}, {@link FollowerInfo}, {@link Replaced} and {@link Excluded} belongs to the epoch that it
- * contains. The messages on one connection arrive in order, or not at all.
+ * <p>Every message except {@link Notification}, {@link FollowerInfo}, {@link Replaced} and {@link Excluded} belongs to
+ * the epoch that it contains. The messages on one connection arrive in order, or not at all.
  */
 public sealed interface Message {
 
@@ -22,7 +22,7 @@ public sealed interface Message {
      * @param heard the members from which the sender has heard recently, one bit for each position in the member list
      * @param voter whether the sender counts in quorums
      * @param candidate whether the sender could lead, because it has two-way contact with a quorum in which no log is
-     * more recent
+     *     more recent
      * @param established whether the sender leads in the broadcast phase
      */
     record Notification(
@@ -66,7 +66,7 @@ public sealed interface Message {
      *
      * @param disk the number of the admitted disk
      * @param end the end of the sender's log. If the receiver's log is longer, it may contain a later admission of its
-     * disk.
+     *     disk.
      */
     record Replaced(long disk, LogPoint end) implements Message {}
 
@@ -84,7 +84,7 @@ public sealed interface Message {
      * ACKEPOCH (ACK-E): the sender has accepted the epoch, and reports its durable history.
      *
      * @param counted whether the sender counts for this leader: it is a voter, and promised the epoch to no other
-     * leader
+     *     leader
      */
     record AckEpoch(long epoch, boolean counted, History history) implements Message {}
 
@@ -132,8 +132,8 @@ public sealed interface Message {
     record Ack(long epoch, long index) implements Message {}
 
     /**
-     * UPTODATE (COMMIT-LD): the receiver's history is part of an established epoch, and committed up to {@code
-     * commitIndex}.
+     * UPTODATE (COMMIT-LD): the receiver's history is part of an established epoch, and committed up to
+     * {@code commitIndex}.
      */
     record UpToDate(long epoch, long commitIndex) implements Message {}
 

@@ -14,7 +14,9 @@ public enum RecordType {
     TXN(2),
     /** A member returned with a new disk, which counts from now on. The payload is an {@link Admission}. */
     ADMISSION(3),
-    /** The members of the ensemble have changed. The payload is the new {@link MemberList}, which counts from now on. */
+    /**
+     * The members of the ensemble have changed. The payload is the new {@link MemberList}, which counts from now on.
+     */
     MEMBERS(4),
     /** All members know a newer format, which counts from now on. The payload is its number, see {@link Roster}. */
     FORMAT(5);

@@ -5,9 +5,9 @@ import java.util.Set;
 /**
  * The behaviour of a member in one role.
  *
- * <p>Each role handles the messages and completions that it expects. An unexpected message breaks the protocol, so the member
- * closes the connection. After an unexpected completion, it halts. This class itself is the role of a halted member, which
- * gets no more events.
+ * <p>Each role handles the messages and completions that it expects. An unexpected message breaks the protocol, so the
+ * member closes the connection. After an unexpected completion, it halts. This class itself is the role of a halted
+ * member, which gets no more events.
  */
 sealed class Role permits Looking, Following, Leading {
 

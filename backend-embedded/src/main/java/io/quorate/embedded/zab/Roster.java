@@ -7,14 +7,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The facts about the ensemble that its log contains: the members and disks that count, and the format that all members know. Immutable.
+ * The facts about the ensemble that its log contains: the members and disks that count, and the format that all members
+ * know. Immutable.
  *
- * <p>The format is the version of all that members log and keep on their disks. A leader raises it as soon as all members run a release
- * that knows a newer one. Until then, each of them can return to an earlier release.
+ * <p>The format is the version of all that members log and keep on their disks. A leader raises it as soon as all
+ * members run a release that knows a newer one. Until then, each of them can return to an earlier release.
  *
  * @param members the last list of members in the log
- * @param disks the number of the last admitted disk of each member that returned with a new one. Any other member has its
- * first disk.
+ * @param disks the number of the last admitted disk of each member that returned with a new one. Any other member has
+ *     its first disk.
  * @param format at least {@link ZabConfig#OLDEST_FORMAT}
  */
 public record Roster(MemberList members, Map<Integer, Long> disks, int format) {

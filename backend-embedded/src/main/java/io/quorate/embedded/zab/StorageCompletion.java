@@ -12,8 +12,8 @@ public sealed interface StorageCompletion extends Event {
     long generation();
 
     /**
-     * The last index that a completed fsync covers. Only the completions in this file can create one, so the protocol can safely
-     * acknowledge it.
+     * The last index that a completed fsync covers. Only the completions in this file can create one, so the protocol
+     * can safely acknowledge it.
      */
     final class DurableIndex {
         private final long index;
@@ -27,7 +27,10 @@ public sealed interface StorageCompletion extends Event {
         }
     }
 
-    /** Completes {@link Effects#settle}: all earlier operations have finished or will never happen. The disk has this state. */
+    /**
+     * Completes {@link Effects#settle}: all earlier operations have finished or will never happen. The disk has this
+     * state.
+     */
     record Settled(long generation, DurableState state) implements StorageCompletion {
         DurableIndex durable() {
             return new DurableIndex(state.history().end().index());

@@ -3,7 +3,8 @@ package io.quorate.embedded.zab;
 /**
  * The steps that make a follower's log equal to the leader's.
  *
- * @param after the last index that the follower keeps of its own log, or that of the snapshot. The leader sends its records after it
+ * @param after the last index that the follower keeps of its own log, or that of the snapshot. The leader sends its
+ *     records after it
  */
 record SyncPlan(Kind kind, long after) {
 

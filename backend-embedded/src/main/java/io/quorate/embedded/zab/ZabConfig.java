@@ -7,11 +7,12 @@ import java.util.List;
  *
  * @param self the id of this member, 1 to {@value #MAX_MEMBERS}
  * @param incarnation a number that differs for each start of this member
- * @param members the ids of the members with which the ensemble began, in increasing order. They count until the log has
- * another {@link MemberList}
+ * @param members the ids of the members with which the ensemble began, in increasing order. They count until the log
+ *     has another {@link MemberList}
  * @param heartbeatTicks the interval of a leader's heartbeats, and of repeated votes
  * @param electionTicks the time after which a follower leaves a silent leader, and a leader without a quorum steps down
- * @param syncTicks the time after which a role ends that has not reached broadcast and whose synchronization makes no progress
+ * @param syncTicks the time after which a role ends that has not reached broadcast and whose synchronization makes no
+ *     progress
  * @param finalizeTicks the time that an elected candidate waits for a better one, unless all members agree; may be 0
  * @param stallTicks a leader steps down if its storage makes no progress for this time
  * @param maxUncommitted a leader refuses proposals while more records than this are uncommitted
@@ -34,7 +35,10 @@ public record ZabConfig(
     /** The largest id, and the largest number of members. */
     public static final int MAX_MEMBERS = 63;
 
-    /** The most members that count in quorums. More would only make commits slower, and observers serve any number of sessions. */
+    /**
+     * The most members that count in quorums. More would only make commits slower, and observers serve any number of
+     * sessions.
+     */
     public static final int MAX_VOTERS = 7;
 
     /** The format with which each ensemble begins. */
@@ -47,12 +51,16 @@ public record ZabConfig(
     public static final int LONG_PATHS = 4;
 
     /**
-     * The newest format that this release knows. Since format 2, frames leave out their sender after the handshake, and transactions name
-     * new tickets only once. Since format 3, followers can commit before their leader. Since format 4, paths can be long.
+     * The newest format that this release knows. Since format 2, frames leave out their sender after the handshake, and
+     * transactions name new tickets only once. Since format 3, followers can commit before their leader. Since format
+     * 4, paths can be long.
      */
     public static final int NEWEST_FORMAT = 4;
 
-    /** Returns whether the ensemble keeps an older format until it needs the newest. All its members then run the same release. */
+    /**
+     * Returns whether the ensemble keeps an older format until it needs the newest. All its members then run the same
+     * release.
+     */
     public boolean raisesFormatOnDemand() {
         return raisesTo < format;
     }

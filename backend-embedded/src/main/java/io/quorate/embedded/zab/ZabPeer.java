@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One member's part in the ZAB protocol: a state machine that turns events into effects.
  *
- * <p>It has no thread, clock, randomness or I/O. Equal sequences of events and proposals always cause equal sequences of effects. Only one
- * thread may call it.
+ * <p>It has no thread, clock, randomness or I/O. Equal sequences of events and proposals always cause equal sequences
+ * of effects. Only one thread may call it.
  *
  * <p>This class owns the transitions between roles:
  *
@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * any        HALTED      the storage failed, or an invariant is violated
  * </pre>
  *
- * <p>The {@linkplain Phase phase} is ELECTION while looking. A follower or leader passes through DISCOVERY, SYNCHRONIZATION
- * and BROADCAST in this order. Each transition begins a new <em>role generation</em>.
+ * <p>The {@linkplain Phase phase} is ELECTION while looking. A follower or leader passes through DISCOVERY,
+ * SYNCHRONIZATION and BROADCAST in this order. Each transition begins a new <em>role generation</em>.
  */
 public final class ZabPeer {
 
@@ -110,8 +110,9 @@ public final class ZabPeer {
     }
 
     /**
-     * Adds a transaction to the leader's log, at {@link #nextIndex}. The next step stores and sends it, together with all others since the
-     * last step. {@link Effects#apply} reports that it is committed. If the role ends first, its outcome is unknown.
+     * Adds a transaction to the leader's log, at {@link #nextIndex}. The next step stores and sends it, together with
+     * all others since the last step. {@link Effects#apply} reports that it is committed. If the role ends first, its
+     * outcome is unknown.
      *
      * @param content the decoded payload, see {@link LogRecord#content}
      * @throws IllegalStateException if this member does not accept proposals now
@@ -260,7 +261,9 @@ public final class ZabPeer {
         return role instanceof Leading leading ? leading.behind() : Map.of();
     }
 
-    /** Returns the ids of the members that have this leader's history and follow it; empty if this member does not lead. */
+    /**
+     * Returns the ids of the members that have this leader's history and follow it; empty if this member does not lead.
+     */
     public Set<Integer> synced() {
         return role instanceof Leading leading ? leading.synced() : Set.of();
     }

@@ -23,10 +23,12 @@ import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 
 /**
- * One connection of a client: first the handshake, then requests, which are answered in their order. Confined to the loop.
+ * One connection of a client: first the handshake, then requests, which are answered in their order. Confined to the
+ * loop.
  *
- * <p>Writes leave for the leader without waiting for earlier replies. Every other request is answered from the member's state when everything before it has
- * been answered. The connection works in steps, for which the {@link RequestScheduler} gives it time.
+ * <p>Writes leave for the leader without waiting for earlier replies. Every other request is answered from the member's
+ * state when everything before it has been answered. The connection works in steps, for which the
+ * {@link RequestScheduler} gives it time.
  */
 final class Client {
 
@@ -484,7 +486,10 @@ final class Client {
                 write.answer(result, clients.lastChanges(), member.state().changedNodes()));
     }
 
-    /** Adds what the client proves to be; the address is known already. The connection ends if the scheme is unknown, as at a server. */
+    /**
+     * Adds what the client proves to be; the address is known already. The connection ends if the scheme is unknown, as
+     * at a server.
+     */
     private void authenticate(Exchange exchange, RecordInput input) {
         int unusedType = input.int32();
         String scheme = input.text();
@@ -527,7 +532,10 @@ final class Client {
         }
     }
 
-    /** Sends a batch to the leader. It keeps its place in the window until the leader answers, even if the connection ends. */
+    /**
+     * Sends a batch to the leader. It keeps its place in the window until the leader answers, even if the connection
+     * ends.
+     */
     private void submit(Request batch, Consumer<Result> outcome) {
         heardNanos = clients.ensemble().roundNanos();
         Serving serving = clients.member().map(Member::requireServing).orElse(null);

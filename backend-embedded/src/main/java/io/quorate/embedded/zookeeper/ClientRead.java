@@ -12,7 +12,9 @@ import java.util.function.ToLongFunction;
 /** Answers requests that change nothing, from the state of the client's member as it is. Confined to the loop. */
 final class ClientRead {
 
-    /** A multiple read ends with an error when its reply has more bytes. ZooKeeper's clients accept no more by default. */
+    /**
+     * A multiple read ends with an error when its reply has more bytes. ZooKeeper's clients accept no more by default.
+     */
     private static final int MAX_MULTI_BYTES = 4 << 20;
 
     /** The assumed size of the name of a child. */
@@ -57,7 +59,10 @@ final class ClientRead {
         };
     }
 
-    /** Estimates the work of a read in the bytes that it examines. A read that may visit many nodes counts as the largest reply. */
+    /**
+     * Estimates the work of a read in the bytes that it examines. A read that may visit many nodes counts as the
+     * largest reply.
+     */
     static long cost(int type, RecordInput input, Nodes nodes) {
         return switch (type) {
             case OpCode.MULTI_READ,
@@ -119,7 +124,9 @@ final class ClientRead {
         return error;
     }
 
-    /** Returns the error of a read, if there is one. The client must have one of the permissions, given by their sum. */
+    /**
+     * Returns the error of a read, if there is one. The client must have one of the permissions, given by their sum.
+     */
     private int check(String path, Optional<Stat> found, int permissions) {
         if (!identities.subtrees().shows(path)) {
             return ErrorCode.NO_AUTH;

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 /**
  * The socket of a client. The port's thread reads, and the loop writes.
  *
- * <p>The replies of one round of the loop are sent together at the beginning of the next one. If the socket takes only a part, the selector reports
- * when it takes more.
+ * <p>The replies of one round of the loop are sent together at the beginning of the next one. If the socket takes only
+ * a part, the selector reports when it takes more.
  */
 final class ClientSocket {
 
@@ -245,7 +245,10 @@ final class ClientSocket {
         }
     }
 
-    /** Returns a task that does not keep a socket in the heap after it has left the budget. The selector keeps an open one. */
+    /**
+     * Returns a task that does not keep a socket in the heap after it has left the budget. The selector keeps an open
+     * one.
+     */
     private static Runnable closer(WeakReference<ClientSocket> socket) {
         return () -> Optional.ofNullable(socket.get()).ifPresent(ClientSocket::close);
     }

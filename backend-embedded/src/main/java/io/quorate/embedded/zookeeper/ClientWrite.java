@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A write of a client: one operation, or several that take effect together or not at all.
  *
- * <p>Some operations fail whatever the state is, but those before them may fail first. The leader gets an operation instead that always fails.
+ * <p>Some operations fail whatever the state is, but those before them may fail first. The leader gets an operation
+ * instead that always fails.
  */
 final class ClientWrite {
 
@@ -38,7 +39,10 @@ final class ClientWrite {
     /** Fails always, because the state holds none of ZooKeeper's own nodes. */
     private static final TreeOp FAILING = new TreeOp.Check(NodePath.ZOOKEEPER, TreeOp.ANY_VERSION);
 
-    /** The most heap of the access lists of one write. An entry of the scheme {@code auth} grows by a factor of thousands. */
+    /**
+     * The most heap of the access lists of one write. An entry of the scheme {@code auth} grows by a factor of
+     * thousands.
+     */
     private static final int MAX_ACCESS_BYTES = 8 << 20;
 
     /** An operation, the error that it fails with whatever the state is, and the limit that causes this error. */
@@ -234,7 +238,9 @@ final class ClientWrite {
                 : failed(0, items.get(0).error());
     }
 
-    /** Returns the answer if an operation has a path that members of an earlier release cannot read, or {@code null}. */
+    /**
+     * Returns the answer if an operation has a path that members of an earlier release cannot read, or {@code null}.
+     */
     @Nullable
     Answer refusalOfLongPath() {
         for (int i = 0; i < items.size(); i++) {

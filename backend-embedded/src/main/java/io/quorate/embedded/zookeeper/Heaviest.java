@@ -11,7 +11,10 @@ import java.util.PriorityQueue;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
-/** Orders the consumers of a scarce resource. The address counts first, so that an attacker gains nothing from many small connections. */
+/**
+ * Orders the consumers of a scarce resource. The address counts first, so that an attacker gains nothing from many
+ * small connections.
+ */
 final class Heaviest {
 
     private record Weighed<C>(C consumer, double weight) {}
@@ -24,7 +27,10 @@ final class Heaviest {
 
     private Heaviest() {}
 
-    /** Returns the consumers in the order in which to close them: always the heaviest one of the address that then weighs most. */
+    /**
+     * Returns the consumers in the order in which to close them: always the heaviest one of the address that then
+     * weighs most.
+     */
     static <C> List<C> first(Collection<C> consumers, Function<C, String> address, ToDoubleFunction<C> weight) {
         Map<String, Origin<C>> byOrigin = new LinkedHashMap<>();
         for (C consumer : consumers) {

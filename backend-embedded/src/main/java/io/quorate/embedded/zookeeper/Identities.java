@@ -93,7 +93,8 @@ record Identities(List<Identity> all, Subtrees subtrees) {
     }
 
     /**
-     * Returns the access list that a client asks for. Its entries of the scheme {@code auth} stand for the identities that the client has proven.
+     * Returns the access list that a client asks for. Its entries of the scheme {@code auth} stand for the identities
+     * that the client has proven.
      *
      * @return empty if the list is not valid
      */

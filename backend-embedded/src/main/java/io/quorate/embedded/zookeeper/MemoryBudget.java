@@ -9,9 +9,9 @@ import java.util.function.LongSupplier;
 /**
  * The heap that all connections of a port share: their buffers, requests, replies, events, watches and identities.
  *
- * <p>A connection pauses while more than its {@linkplain #allowance allowance} waits. If that is not enough, the port closes the worst
- * consumers. Bytes in transit weigh more the longer they have waited, so a client that reads a large node promptly outlasts clients that have
- * stalled with less. Thread-safe.
+ * <p>A connection pauses while more than its {@linkplain #allowance allowance} waits. If that is not enough, the port
+ * closes the worst consumers. Bytes in transit weigh more the longer they have waited, so a client that reads a large
+ * node promptly outlasts clients that have stalled with less. Thread-safe.
  */
 final class MemoryBudget {
 
@@ -69,7 +69,10 @@ final class MemoryBudget {
         return account;
     }
 
-    /** Closes connections if the budget is exceeded. It frees an eighth, so that the next byte does not exceed it again. Only the loop calls this. */
+    /**
+     * Closes connections if the budget is exceeded. It frees an eighth, so that the next byte does not exceed it again.
+     * Only the loop calls this.
+     */
     void enforce() {
         if (!isExceeded()) {
             return;

@@ -14,8 +14,8 @@ import java.util.function.Predicate;
 /**
  * The connections that have sent no request yet. Their time and their number are limited.
  *
- * <p>With TLS, each of them may cost a signature, and only a client with a trusted certificate gets as far as a request. So an address is refused
- * for a while if many of its connections send something and end before.
+ * <p>With TLS, each of them may cost a signature, and only a client with a trusted certificate gets as far as a
+ * request. So an address is refused for a while if many of its connections send something and end before.
  *
  * @param <C> a connection
  */
@@ -26,7 +26,8 @@ final class Newcomers<C> {
      *
      * @param silence the time until the first request
      * @param connections the number of newcomers; if there are more, one of the address with the most leaves
-     * @param failures how many connections of one address may end without a request at once, and half as many each second
+     * @param failures how many connections of one address may end without a request at once, and half as many each
+     *     second
      */
     record Limits(Duration silence, int connections, int failures) {
 

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Listens for ZooKeeper clients, at one port for each member of this process. Without TLS it listens on the loopback interface only.
+ * Listens for ZooKeeper clients, at one port for each member of this process. Without TLS it listens on the loopback
+ * interface only.
  *
  * <p>One thread accepts connections and reads. It also does the loop's work that follows from what it has read.
  */
@@ -41,7 +42,9 @@ public final class PortServer implements AutoCloseable {
     private static final long JOIN_MILLIS = 10_000;
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
-    /** How many connections with TLS begin before the others are read again. Each handshake takes about a millisecond. */
+    /**
+     * How many connections with TLS begin before the others are read again. Each handshake takes about a millisecond.
+     */
     private static final int HANDSHAKES_PER_ROUND = 16;
 
     private static final int CONNECTIONS_PER_ROUND = 256;
@@ -330,7 +333,10 @@ public final class PortServer implements AutoCloseable {
         ensemble.submit(() -> faults.delay(session, change));
     }
 
-    /** Returns the id of the member to which the client of a session is connected; empty if it is not. Any thread may call this. */
+    /**
+     * Returns the id of the member to which the client of a session is connected; empty if it is not. Any thread may
+     * call this.
+     */
     public OptionalInt memberOf(long session) {
         return members.stream()
                 .filter(clients -> clients.serves(session))
@@ -340,7 +346,10 @@ public final class PortServer implements AutoCloseable {
 
     // ---- the end
 
-    /** Closes all connections, stops listening, and joins the thread. The sessions live on until they expire. Idempotent. */
+    /**
+     * Closes all connections, stops listening, and joins the thread. The sessions live on until they expire.
+     * Idempotent.
+     */
     @Override
     public void close() {
         closed = true;

@@ -42,7 +42,9 @@ final class RecordOutput {
         return size - sent;
     }
 
-    /** Returns the bytes that wait to be sent. They must be {@linkplain #sent reported} before anything else is written. */
+    /**
+     * Returns the bytes that wait to be sent. They must be {@linkplain #sent reported} before anything else is written.
+     */
     ByteBuffer toSend() {
         return ByteBuffer.wrap(bytes, sent, size - sent);
     }

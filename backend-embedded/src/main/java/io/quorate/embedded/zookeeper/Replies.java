@@ -8,7 +8,10 @@ import java.util.ArrayDeque;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the unanswered requests of a connection in their order, and writes its replies and events. Confined to the loop. */
+/**
+ * Keeps the unanswered requests of a connection in their order, and writes its replies and events. Confined to the
+ * loop.
+ */
 final class Replies {
 
     private static final int PING_XID = -2;

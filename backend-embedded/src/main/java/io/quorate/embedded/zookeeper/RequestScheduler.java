@@ -11,8 +11,9 @@ import java.util.function.BooleanSupplier;
 /**
  * Shares the loop's time among the connections of a port, and keeps them from starving the members and the application.
  *
- * <p>A connection works in steps of one request. The connection that has used the least time goes next (Goyal, Vin, Cheng: "Start-time Fair
- * Queueing", SIGCOMM 1996). When the steps of one round have used their slice, the port pauses for a quarter of that time. Confined to the loop.
+ * <p>A connection works in steps of one request. The connection that has used the least time goes next (Goyal, Vin,
+ * Cheng: "Start-time Fair Queueing", SIGCOMM 1996). When the steps of one round have used their slice, the port pauses
+ * for a quarter of that time. Confined to the loop.
  */
 final class RequestScheduler {
 

@@ -13,7 +13,9 @@ public interface ServedEnsemble {
     /** Returns the ids of the members in this process. */
     List<Integer> ids();
 
-    /** Returns whether a member runs, so that it answers clients although it may not serve. Only the loop calls this. */
+    /**
+     * Returns whether a member runs, so that it answers clients although it may not serve. Only the loop calls this.
+     */
     boolean isRunning(int id);
 
     /** Returns a member if it serves. Only the loop calls this. */

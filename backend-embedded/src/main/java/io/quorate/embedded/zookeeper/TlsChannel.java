@@ -12,8 +12,8 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
 /**
- * Encrypts what a socket carries. The port's thread shakes hands and reads. The loop writes; it begins when it has received something, and so behind the
- * handshake.
+ * Encrypts what a socket carries. The port's thread shakes hands and reads. The loop writes; it begins when it has
+ * received something, and so behind the handshake.
  */
 final class TlsChannel {
 
@@ -30,7 +30,9 @@ final class TlsChannel {
     private final ByteBuffer received;
     private boolean open;
 
-    /** Encrypted bytes that are not sent yet. The port's thread uses it during the handshake, and the loop behind it. */
+    /**
+     * Encrypted bytes that are not sent yet. The port's thread uses it during the handshake, and the loop behind it.
+     */
     private final ByteBuffer encrypted;
 
     TlsChannel(SocketChannel channel, SSLEngine engine) throws SSLException {
@@ -119,7 +121,10 @@ final class TlsChannel {
 
     // ---- the loop
 
-    /** Encrypts some bytes and sends them as far as the socket takes them. Returns how many were taken; none if earlier ones wait. */
+    /**
+     * Encrypts some bytes and sends them as far as the socket takes them. Returns how many were taken; none if earlier
+     * ones wait.
+     */
     int write(ByteBuffer source) throws IOException {
         if (!flush()) {
             return 0;

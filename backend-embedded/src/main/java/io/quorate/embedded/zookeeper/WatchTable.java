@@ -15,8 +15,9 @@ import java.util.function.Predicate;
 /**
  * Watches of one kind, by path and by client. Confined to the loop.
  *
- * <p>The clients that a change concerns are found by its path and, if there are recursive watches, by the paths above it. A change visits
- * only those watches. The clients of a path are linked, so that a visit does not pass the slots of clients that have left.
+ * <p>The clients that a change concerns are found by its path and, if there are recursive watches, by the paths above
+ * it. A change visits only those watches. The clients of a path are linked, so that a visit does not pass the slots of
+ * clients that have left.
  */
 final class WatchTable {
 

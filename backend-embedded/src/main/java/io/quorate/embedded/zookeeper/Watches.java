@@ -38,7 +38,9 @@ final class Watches {
         watchOnce(children, path, client);
     }
 
-    /** Ignores a path outside the client's subtrees, because the end of the watch would show that the node has changed. */
+    /**
+     * Ignores a path outside the client's subtrees, because the end of the watch would show that the node has changed.
+     */
     private static void watchOnce(WatchTable table, String path, Client client) {
         if (client.identities().subtrees().shows(path)) {
             table.add(path, client, Mode.ONCE);

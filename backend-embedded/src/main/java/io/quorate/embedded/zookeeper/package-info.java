@@ -19,19 +19,19 @@
  *
  * <h2>Limits</h2>
  *
- * <p>The heap and the loop belong to the application. {@code MemoryBudget} bounds the memory of all connections, {@code RequestScheduler} their
- * time, {@code WriteWindow} their writes in flight, and {@code EventWork} the events of one round. {@code LimitLog} names the limit that a
- * client has reached.
+ * <p>The heap and the loop belong to the application. {@code MemoryBudget} bounds the memory of all connections,
+ * {@code RequestScheduler} their time, {@code WriteWindow} their writes in flight, and {@code EventWork} the events of
+ * one round. {@code LimitLog} names the limit that a client has reached.
  *
  * <h2>What always holds</h2>
  *
  * <ol>
  *   <li>Replies leave in the order of the requests. A read is answered when everything before it is.
  *   <li>An event leaves before any reply that shows the change.
- *   <li>The leader hears a session only over the connection that has claimed it last, see {@link
- *       io.quorate.embedded.tree.Request.Unnumbered}. The server closes any other one.
- *   <li>A member that leaves its epoch closes its connections. The clients connect again and set their watches anew, so nothing else has to
- *       survive a change of leaders.
+ *   <li>The leader hears a session only over the connection that has claimed it last, see
+ *       {@link io.quorate.embedded.tree.Request.Unnumbered}. The server closes any other one.
+ *   <li>A member that leaves its epoch closes its connections. The clients connect again and set their watches anew, so
+ *       nothing else has to survive a change of leaders.
  * </ol>
  */
 @NullMarked

@@ -18,7 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Compares this release with files that an earlier one wrote: it reads all formats, and it writes the same bytes in the present one.
+ * Compares this release with files that an earlier one wrote: it reads all formats, and it writes the same bytes in the
+ * present one.
  *
  * <p>The resources list each file with its length, and the rows of 32 bytes that are not zero.
  */

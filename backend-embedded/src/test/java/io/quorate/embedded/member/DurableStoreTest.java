@@ -46,7 +46,9 @@ final class DurableStoreTest {
         assertThat(failures(SimulatedDisk::failWriteWhen)).isGreaterThan(15);
     }
 
-    /** Lets each operation of a kind fail in turn, in a store that keeps a snapshot, installs another one and is closed. */
+    /**
+     * Lets each operation of a kind fail in turn, in a store that keeps a snapshot, installs another one and is closed.
+     */
     private static int failures(BiConsumer<SimulatedDisk, BooleanSupplier> kind) throws InterruptedException {
         int failures = 0;
         for (int n = 1; n <= OPERATIONS; n++) {
@@ -282,7 +284,9 @@ final class DurableStoreTest {
         return life;
     }
 
-    /** The store does nothing else until the operation has found room, so it could never finish or abandon the snapshot. */
+    /**
+     * The store does nothing else until the operation has found room, so it could never finish or abandon the snapshot.
+     */
     @ParameterizedTest
     @CsvSource({"false, false", "false, true", "true, false", "true, true"})
     void operationWithoutRoomGetsThatOfAnUnfinishedSnapshot(boolean installs, boolean duringAPart)

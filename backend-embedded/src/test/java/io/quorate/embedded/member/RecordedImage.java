@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The data that a member's disk must hold after a power cut. It changes when a storage operation has returned, and a recovery replaces it by
- * the data that it found.
+ * The data that a member's disk must hold after a power cut. It changes when a storage operation has returned, and a
+ * recovery replaces it by the data that it found.
  */
 public final class RecordedImage {
 

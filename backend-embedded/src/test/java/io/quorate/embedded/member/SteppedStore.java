@@ -19,8 +19,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The real {@link DurableStore} on a simulated disk, for one life of a member: what it has taken is performed when virtual time
- * says so, in whole or, when the power is cut, up to any effect on the disk.
+ * The real {@link DurableStore} on a simulated disk, for one life of a member: what it has taken is performed when
+ * virtual time says so, in whole or, when the power is cut, up to any effect on the disk.
  *
  * <p>Beside the disk it keeps a {@link RecordedImage}, and compares a recovery with it.
  */
@@ -573,8 +573,8 @@ public final class SteppedStore implements MemberStore {
     }
 
     /**
-     * Returns what a failure that came before the end left half done; null if the store ended in good order, when all that was
-     * reported must be there.
+     * Returns what a failure that came before the end left half done; null if the store ended in good order, when all
+     * that was reported must be there.
      */
     public @Nullable Interrupted left() {
         return broken;

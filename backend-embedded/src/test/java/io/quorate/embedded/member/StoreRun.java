@@ -30,11 +30,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Several lives of a {@link DurableStore} with many operations in its queue, on a disk that fills up, fails and loses its power
- * at any time.
+ * Several lives of a {@link DurableStore} with many operations in its queue, on a disk that fills up, fails and loses
+ * its power at any time.
  *
- * <p>The model is the list of points at which the log may end after a crash: the last one that was reported as durable, and
- * those that the operations after it lead to. The chain hash of a point stands for all records before it.
+ * <p>The model is the list of points at which the log may end after a crash: the last one that was reported as durable,
+ * and those that the operations after it lead to. The chain hash of a point stands for all records before it.
  */
 final class StoreRun implements MemberStore.Listener, DurableStore.Runner {
 
@@ -68,7 +68,9 @@ final class StoreRun implements MemberStore.Listener, DurableStore.Runner {
 
     private LogPoint snapshot = LogPoint.GENESIS;
 
-    /** The newest snapshot that was reported as durable, where the log begins, and how many snapshots have to be there. */
+    /**
+     * The newest snapshot that was reported as durable, where the log begins, and how many snapshots have to be there.
+     */
     private LogPoint durableSnapshot = LogPoint.GENESIS;
 
     private LogPoint base = LogPoint.GENESIS;

@@ -17,9 +17,9 @@ import java.util.stream.Stream;
  * Jepsen. At the end, it checks the answers that the clients received.
  *
  * <p>{@code Jepsen MINUTES [SEED]} runs one {@link Round} after another, with three or five members each. {@code Jepsen
- * kills=COUNT [SEED]} instead kills the given number of members, mostly leaders, and {@code Jepsen changes=COUNT [SEED]}
- * removes and adds members so many times, with kills in between. It prints the injected faults, any violations, and finally one
- * line {@code operations=N faults=N violations=N changes=N}. It exits with 1 if there are violations.
+ * kills=COUNT [SEED]} instead kills the given number of members, mostly leaders, and {@code Jepsen changes=COUNT
+ * [SEED]} removes and adds members so many times, with kills in between. It prints the injected faults, any violations,
+ * and finally one line {@code operations=N faults=N violations=N changes=N}. It exits with 1 if there are violations.
  */
 final class Jepsen {
 

@@ -14,8 +14,8 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 
 /**
- * Measures the longest pause and the rate of a writer while a member leaves an ensemble of four, and while an empty one joins. Each member has a process of its
- * own. The argument is the number of entries that the new member has to copy.
+ * Measures the longest pause and the rate of a writer while a member leaves an ensemble of four, and while an empty one
+ * joins. Each member has a process of its own. The argument is the number of entries that the new member has to copy.
  */
 final class MemberChangeFigures {
 

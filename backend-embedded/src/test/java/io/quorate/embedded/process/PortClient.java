@@ -13,8 +13,8 @@ import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * ZooKeeper's own client, which knows the ports of all members. It answers in the words of {@link MemberProcess}. Its numbers are those of the
- * engine: a session id and a zxid are positions in the log. Used by one thread.
+ * ZooKeeper's own client, which knows the ports of all members. It answers in the words of {@link MemberProcess}. Its
+ * numbers are those of the engine: a session id and a zxid are positions in the log. Used by one thread.
  */
 final class PortClient implements AutoCloseable {
 
@@ -99,7 +99,10 @@ final class PortClient implements AutoCloseable {
         }
     }
 
-    /** Creates the parents of a path, which a client of Quorate would not have to do. The operation itself has had no effect. */
+    /**
+     * Creates the parents of a path, which a client of Quorate would not have to do. The operation itself has had no
+     * effect.
+     */
     private static String withoutParent(ZooKeeper open, String path) throws InterruptedException {
         for (int slash = path.indexOf('/', 1); slash > 0; slash = path.indexOf('/', slash + 1)) {
             try {

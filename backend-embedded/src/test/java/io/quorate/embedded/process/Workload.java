@@ -83,7 +83,9 @@ final class Workload {
         void run(Random random) throws InterruptedException;
     }
 
-    /** Starts the clients: at each member, two that read and write and one that uses recipes; and those of ZooKeeper. */
+    /**
+     * Starts the clients: at each member, two that read and write and one that uses recipes; and those of ZooKeeper.
+     */
     void start(long seed) {
         for (int id = 1; id <= ensemble.size(); id++) {
             int at = id;

@@ -379,6 +379,7 @@ final class SharedEventLoopTest {
         eventLoop.join(50_000);
         assertThat(ran).containsExactly("before", "last");
         assertThatThrownBy(() -> eventLoop.execute(() -> {})).isInstanceOf(RejectedExecutionException.class);
-        assertThatThrownBy(() -> eventLoop.schedule(() -> {}, Duration.ZERO)).isInstanceOf(RejectedExecutionException.class);
+        assertThatThrownBy(() -> eventLoop.schedule(() -> {}, Duration.ZERO))
+                .isInstanceOf(RejectedExecutionException.class);
     }
 }

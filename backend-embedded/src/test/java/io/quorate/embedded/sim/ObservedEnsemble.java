@@ -165,8 +165,8 @@ abstract class ObservedEnsemble<N extends ObservedMember> {
     }
 
     /**
-     * Returns whether the members that count are a majority of each list. They may not be if a member lost its disk just before its leader, which
-     * did not know that yet, removed another one.
+     * Returns whether the members that count are a majority of each list. They may not be if a member lost its disk
+     * just before its leader, which did not know that yet, removed another one.
      */
     final boolean mayWork(Predicate<N> forgetful) {
         return listsInUse().stream().allMatch(voters -> voters.size() - count(voters, forgetful) > voters.size() / 2);

@@ -14,13 +14,17 @@ final class SimEventLoops extends SteppedEventLoops {
     private IntUnaryOperator choice = waiting -> 0;
     private long tasksRun;
 
-    /** Creates the event loops. {@code onTask} runs after each new task, {@code onTimer} when the next timer changes. */
+    /**
+     * Creates the event loops. {@code onTask} runs after each new task, {@code onTimer} when the next timer changes.
+     */
     SimEventLoops(RuntimeFlaw flaw, Ticker clock, Runnable onTask, Runnable onTimer) {
         super(clock, onTask, onTimer);
         this.flaw = flaw;
     }
 
-    /** Runs the event loops concurrently, like threads. The function selects one of the ready tasks, given their number. */
+    /**
+     * Runs the event loops concurrently, like threads. The function selects one of the ready tasks, given their number.
+     */
     void interleave(IntUnaryOperator next) {
         choice = next;
     }
@@ -33,7 +37,8 @@ final class SimEventLoops extends SteppedEventLoops {
     @Override
     protected void run(ClosableEventLoop eventLoop, Deque<Runnable> tasks) {
         boolean strikes = ++tasksRun % 20 == 0;
-        Runnable task = strikes && flaw == RuntimeFlaw.EVENT_LOOP_OUT_OF_ORDER ? tasks.removeLast() : tasks.removeFirst();
+        Runnable task =
+                strikes && flaw == RuntimeFlaw.EVENT_LOOP_OUT_OF_ORDER ? tasks.removeLast() : tasks.removeFirst();
         if (!strikes || flaw != RuntimeFlaw.EVENT_LOOP_LOSES_TASK) {
             task.run();
         }

@@ -13,9 +13,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * Runs random schedules for some CPU time, with one thread for each core, and prints figures: for the protocol core,
  * the full engine, the recipes, and in total.
  *
- * <p>Arguments: seconds, the first seed, and the kind of schedule if only one is wanted. {@code replay} and a seed print a schedule of the full engine line by line,
- * {@code replay-core} one of the core, and {@code replay-recipes} one of the recipes. The system
- * property {@code quorate.workload} limits the recipes to one workload, such as {@code Job}.
+ * <p>Arguments: seconds, the first seed, and the kind of schedule if only one is wanted. {@code replay} and a seed
+ * print a schedule of the full engine line by line, {@code replay-core} one of the core, and {@code replay-recipes} one
+ * of the recipes. The system property {@code quorate.workload} limits the recipes to one workload, such as {@code Job}.
  */
 final class Simulation {
 

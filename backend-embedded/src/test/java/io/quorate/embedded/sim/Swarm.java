@@ -21,7 +21,10 @@ final class Swarm implements Pace {
 
     final int members;
 
-    /** The number of members that can be added, and the time between changes; 0 if the members do not change in this run. */
+    /**
+     * The number of members that can be added, and the time between changes; 0 if the members do not change in this
+     * run.
+     */
     final int spares;
 
     final long changeInterval;
@@ -29,7 +32,9 @@ final class Swarm implements Pace {
     /** Whether members are upgraded to a release with a newer format in this run, and return to the earlier one. */
     final boolean upgrades;
 
-    /** The newest format that a member knows in this run. Members of one process keep the oldest, so both are in use. */
+    /**
+     * The newest format that a member knows in this run. Members of one process keep the oldest, so both are in use.
+     */
     final int format;
 
     final ObservedEnsemble.Times times;

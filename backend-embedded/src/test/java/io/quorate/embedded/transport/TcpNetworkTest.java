@@ -133,8 +133,8 @@ class TcpNetworkTest {
     }
 
     /**
-     * A leader sends a new follower all records that its own disk lacks in one message. The sender must not treat it as a
-     * receiver that reads nothing.
+     * A leader sends a new follower all records that its own disk lacks in one message. The sender must not treat it as
+     * a receiver that reads nothing.
      */
     @Test
     void historyLargerThanTheQueueArrives() throws IOException {

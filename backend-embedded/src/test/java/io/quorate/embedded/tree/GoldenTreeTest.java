@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Compares this release with transactions and snapshots that an earlier one wrote: it reads them, and it writes the same bytes as long as the version of
- * the format is the same.
+ * Compares this release with transactions and snapshots that an earlier one wrote: it reads them, and it writes the
+ * same bytes as long as the version of the format is the same.
  *
  * <p>Each resource has one transaction a line, the snapshot behind them, and the digest of the state.
  */

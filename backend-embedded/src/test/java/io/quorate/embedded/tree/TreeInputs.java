@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Feeds arbitrary bytes to the decoders of this package. They must return a value or throw {@link
- * MalformedDataException}.
+ * Feeds arbitrary bytes to the decoders of this package. They must return a value or throw
+ * {@link MalformedDataException}.
  */
 public final class TreeInputs {
 

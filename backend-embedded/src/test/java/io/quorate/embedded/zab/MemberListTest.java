@@ -80,7 +80,10 @@ class MemberListTest {
         assertThat(bench.effects.has("close 4 is not on the ensemble's list")).isTrue();
     }
 
-    /** This leader may need that member, and so never be established. Then nothing else would tell the operator what to do. */
+    /**
+     * This leader may need that member, and so never be established. Then nothing else would tell the operator what to
+     * do.
+     */
     @Test
     void earlierReleaseLearnsWhyItMayNotFollow() {
         Roster raised = new Roster(MemberList.UNCHANGED, Map.of(), 2);

@@ -167,7 +167,10 @@ class ZabPaperTest {
                 .hasSize(1);
     }
 
-    /** The leader may lose its quorum in the step that was to send the transaction. Its outcome is unknown, but its index is not free again. */
+    /**
+     * The leader may lose its quorum in the step that was to send the transaction. Its outcome is unknown, but its
+     * index is not free again.
+     */
     @Test
     void proposalIsLoggedEvenIfTheNextStepEndsTheRole() {
         Bench bench = Bench.establishedLeader();

@@ -9,7 +9,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Feeds what a ZooKeeper client may send to the port. It must accept the bytes or throw a {@link MalformedDataException}. */
+/**
+ * Feeds what a ZooKeeper client may send to the port. It must accept the bytes or throw a
+ * {@link MalformedDataException}.
+ */
 public final class ClientInputs {
 
     private static final Identities CLIENT = new Identities(List.of())
@@ -34,7 +37,10 @@ public final class ClientInputs {
         }
     }
 
-    /** Reads a write. If the port accepts it, the leader must accept it, too: members that do not understand each other part. */
+    /**
+     * Reads a write. If the port accepts it, the leader must accept it, too: members that do not understand each other
+     * part.
+     */
     private static void request(ByteBuffer frame) {
         RecordInput input = new RecordInput(frame);
         int type = input.int32();

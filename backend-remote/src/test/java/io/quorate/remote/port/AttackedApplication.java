@@ -14,7 +14,10 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
-/** The process that {@link HostileTraffic} attacks. It holds a lock, serves the port, and reports its health for each line of its input. */
+/**
+ * The process that {@link HostileTraffic} attacks. It holds a lock, serves the port, and reports its health for each
+ * line of its input.
+ */
 final class AttackedApplication {
 
     private AttackedApplication() {}

@@ -17,8 +17,8 @@ import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 
 /**
- * Does what programs do with ZooKeeper's own client, and returns what they see. It uses only methods that all versions of the client have, because the test
- * loads this class with each of them.
+ * Does what programs do with ZooKeeper's own client, and returns what they see. It uses only methods that all versions
+ * of the client have, because the test loads this class with each of them.
  */
 public final class ClientScenario implements Function<String, List<String>> {
 

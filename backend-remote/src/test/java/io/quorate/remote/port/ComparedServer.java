@@ -31,8 +31,8 @@ import org.apache.zookeeper.proto.WatcherEvent;
 import org.apache.zookeeper.proto.WhoAmIResponse;
 
 /**
- * One of two servers that get the same requests. Its replies and events are described in words that do not depend on its times and ids: a transaction is
- * called by the step that caused it, a session by its number.
+ * One of two servers that get the same requests. Its replies and events are described in words that do not depend on
+ * its times and ids: a transaction is called by the step that caused it, a session by its number.
  */
 final class ComparedServer implements AutoCloseable {
 
@@ -108,7 +108,8 @@ final class ComparedServer implements AutoCloseable {
     /**
      * Breaks a connection, resumes its session, and sets watches.
      *
-     * @param look what the client has seen last: the state when {@link #received} was called for the time with this number
+     * @param look what the client has seen last: the state when {@link #received} was called for the time with this
+     *     number
      * @param paths the paths of the five kinds of watches
      */
     void resume(int client, int step, int look, List<List<String>> paths) throws IOException {

@@ -27,8 +27,8 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 
 /**
- * Attacks the port of a process with 256 MiB of heap. Meanwhile its application must keep its lock, open sessions and write, and an honest
- * ZooKeeper client must keep its connection and be served.
+ * Attacks the port of a process with 256 MiB of heap. Meanwhile its application must keep its lock, open sessions and
+ * write, and an honest ZooKeeper client must keep its connection and be served.
  */
 final class HostileTraffic implements AutoCloseable {
 

@@ -23,7 +23,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * A test class as applications have it. It also runs with {@code org.apache.curator.test} instead of {@code io.quorate.embedded.testing} in its imports.
+ * A test class as applications have it. It also runs with {@code org.apache.curator.test} instead of
+ * {@code io.quorate.embedded.testing} in its imports.
  */
 final class MigratedTest {
 

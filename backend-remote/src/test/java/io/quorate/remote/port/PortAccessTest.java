@@ -30,7 +30,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A client of the port learns nothing of the nodes that it may not read, and the super user can repair access lists. */
+/**
+ * A client of the port learns nothing of the nodes that it may not read, and the super user can repair access lists.
+ */
 @Timeout(120)
 final class PortAccessTest {
 

@@ -13,8 +13,8 @@ import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 
 /**
- * Measures the port beside the servers of curator-test: the time from the start to the first reply, and the synchronous writes of one client. Each kind has a
- * JVM of its own, in which the classes of the client are loaded before.
+ * Measures the port beside the servers of curator-test: the time from the start to the first reply, and the synchronous
+ * writes of one client. Each kind has a JVM of its own, in which the classes of the client are loaded before.
  *
  * <pre>{@code
  * QUORATE_TEST_MODULE=backend-remote .ci/test-class io.quorate.remote.port.PortFigures
@@ -103,7 +103,10 @@ final class PortFigures {
                 writesPerSecond(start(kind)));
     }
 
-    /** Connects as soon as the server takes clients, because those of ZooKeeper's clusters do not when {@code start()} returns. */
+    /**
+     * Connects as soon as the server takes clients, because those of ZooKeeper's clusters do not when {@code start()}
+     * returns.
+     */
     private static RawConnection connect(String address) throws InterruptedException {
         while (true) {
             try {

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Sends the same random requests to a stock ZooKeeper server and to the port, from several sessions that lose their connections. */
+/**
+ * Sends the same random requests to a stock ZooKeeper server and to the port, from several sessions that lose their
+ * connections.
+ */
 final class RandomComparisonTest {
 
     private static final int CLIENTS = 3;

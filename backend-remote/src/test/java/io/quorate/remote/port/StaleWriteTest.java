@@ -172,7 +172,9 @@ final class StaleWriteTest {
         assertThat(value.compareAndSet(value.get(), "red")).isTrue();
     }
 
-    /** Checks that each kind of conditional write fails with the old entry, and that one succeeds with the present one. */
+    /**
+     * Checks that each kind of conditional write fails with the old entry, and that one succeeds with the present one.
+     */
     private static void assertStale(Session reader, Entry read) {
         assertFails(reader, Commit.builder().update(read, Bytes.utf8("stale")), Reason.UNEXPECTED_REVISION);
         assertFails(reader, Commit.builder().delete(read), Reason.UNEXPECTED_REVISION);

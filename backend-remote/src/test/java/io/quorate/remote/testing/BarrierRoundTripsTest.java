@@ -26,8 +26,8 @@ import org.apache.curator.framework.recipes.barriers.DistributedDoubleBarrier;
 import org.junit.jupiter.api.Test;
 
 /**
- * Counts the frames of the last of three parties that enter a barrier and leave it, and compares them with Curator's double barrier in the
- * same run. Each counts its second round.
+ * Counts the frames of the last of three parties that enter a barrier and leave it, and compares them with Curator's
+ * double barrier in the same run. Each counts its second round.
  */
 class BarrierRoundTripsTest {
 

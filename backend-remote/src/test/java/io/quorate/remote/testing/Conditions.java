@@ -19,8 +19,8 @@ final class Conditions {
     }
 
     /**
-     * The result of a request that is repeated while the connection is lost under it. A client's state does not tell when
-     * that is over: it still says connected some time after the connection broke.
+     * The result of a request that is repeated while the connection is lost under it. A client's state does not tell
+     * when that is over: it still says connected some time after the connection broke.
      */
     static <T> T onceConnected(Callable<T> request) {
         return await().ignoreException(ConnectionLossException.class).until(request, result -> true);

@@ -29,8 +29,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Counts the frames that it takes to load a configuration and to follow its changes, compared with Curator's cache on the same
- * tree in the same run.
+ * Counts the frames that it takes to load a configuration and to follow its changes, compared with Curator's cache on
+ * the same tree in the same run.
  */
 class ConfigRoundTripsTest {
 

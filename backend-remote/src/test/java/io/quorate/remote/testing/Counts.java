@@ -14,12 +14,12 @@ import java.util.stream.Collectors;
  * @param requests requests a client sent: {@code writes + reads}
  * @param writes requests that become a transaction, see {@link Operation#isWrite()}
  * @param reads all other requests, also those that set or remove watches
- * @param roundTrips the number of times a client had to wait before it could continue, summed over the connections. A request
- *     joins the current round trip while no request of that round trip has been answered; the first request sent after
- *     such an answer begins the next
+ * @param roundTrips the number of times a client had to wait before it could continue, summed over the connections. A
+ *     request joins the current round trip while no request of that round trip has been answered; the first request
+ *     sent after such an answer begins the next
  * @param notifications watch events delivered to clients
- * @param trace the counted requests, their replies, notifications and handshakes, in the order the client sent or received
- *     them
+ * @param trace the counted requests, their replies, notifications and handshakes, in the order the client sent or
+ *     received them
  */
 public record Counts(int requests, int writes, int reads, int roundTrips, int notifications, List<Frame> trace) {
     public Counts {
@@ -43,8 +43,9 @@ public record Counts(int requests, int writes, int reads, int roundTrips, int no
     }
 
     /**
-     * Returns the round trips without reads of nodes that the same client created within the trace. Such a read sets the watch on a
-     * ticket, and the lease does not wait for it: see {@code turnIsGrantedWithoutWaitingForTheWatchOnTheTicket}.
+     * Returns the round trips without reads of nodes that the same client created within the trace. Such a read sets
+     * the watch on a ticket, and the lease does not wait for it: see
+     * {@code turnIsGrantedWithoutWaitingForTheWatchOnTheTicket}.
      */
     public int roundTripsWithoutReadingOwnEntries() {
         return RoundTrips.in(trace, request -> !readsOwnEntry(request));

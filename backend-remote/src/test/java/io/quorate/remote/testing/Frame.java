@@ -10,11 +10,11 @@ import org.apache.zookeeper.KeeperException;
  * @param connection number of the client connection that carried it, counted from 1 in the order of acceptance
  * @param xid the client's transaction id; negative for frames outside the numbering, see {@code ClientCnxn}
  * @param op the operation; a reply carries that of its request
- * @param paths the paths it names, in order; for {@code multi} and {@code multiRead} those of the sub-operations. A reply
- *     carries those of its request
+ * @param paths the paths it names, in order; for {@code multi} and {@code multiRead} those of the sub-operations. A
+ *     reply carries those of its request
  * @param detail what else helps a reader: a create's mode, a multi's sub-operations, a notification's event type
- * @param err ZooKeeper's error code; 0 in a request and in a successful reply. A {@code multi} or {@code multiRead} carries
- *     the first error that is a cause rather than a consequence
+ * @param err ZooKeeper's error code; 0 in a request and in a successful reply. A {@code multi} or {@code multiRead}
+ *     carries the first error that is a cause rather than a consequence
  * @param zxid the zxid of a reply or notification; 0 in a request
  */
 public record Frame(

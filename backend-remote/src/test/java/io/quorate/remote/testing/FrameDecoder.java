@@ -45,8 +45,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the frames of one client connection, with the record classes ZooKeeper itself uses.
  *
- * <p>A decoder refuses what is not the protocol with {@link MalformedFrameException}. No string or buffer inside a frame can
- * claim more bytes than the frame has.
+ * <p>A decoder refuses what is not the protocol with {@link MalformedFrameException}. No string or buffer inside a
+ * frame can claim more bytes than the frame has.
  */
 final class FrameDecoder {
     private static final int NOTIFICATION_XID = -1;

@@ -22,7 +22,8 @@ final class FrameReader {
      * Reads the available bytes and passes on every complete frame.
      *
      * @return false at the end of the stream
-     * @throws MalformedFrameException if a length is negative or above {@link #MAX_LENGTH}; nothing was allocated for it
+     * @throws MalformedFrameException if a length is negative or above {@link #MAX_LENGTH}; nothing was allocated for
+     *     it
      */
     boolean readFrom(ReadableByteChannel channel, Sink sink) throws IOException {
         while (true) {

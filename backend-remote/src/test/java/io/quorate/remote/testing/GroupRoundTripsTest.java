@@ -20,7 +20,10 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.nodes.GroupMember;
 import org.junit.jupiter.api.Test;
 
-/** Counts the frames for joining a group of ten and reading its members, and compares them with Curator's group member in the same run. */
+/**
+ * Counts the frames for joining a group of ten and reading its members, and compares them with Curator's group member
+ * in the same run.
+ */
 class GroupRoundTripsTest {
 
     private static final int OTHERS = 10;

@@ -4,7 +4,10 @@ import java.util.concurrent.CompletableFuture;
 
 /** One client's candidate for a leadership, with the steps whose cost {@link LeaderRoundTripsTest} measures. */
 interface LatchSubject extends AutoCloseable {
-    /** Opens a candidate with a session of its own; the session is connected when this returns, and nothing else has happened. */
+    /**
+     * Opens a candidate with a session of its own; the session is connected when this returns, and nothing else has
+     * happened.
+     */
     interface Opener {
         LatchSubject open(String connectString) throws Exception;
     }

@@ -9,9 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/**
- * Counts the frames of each step of a leader latch, and compares them with Curator's latch in the same run.
- */
+/** Counts the frames of each step of a leader latch, and compares them with Curator's latch in the same run. */
 class LeaderRoundTripsTest {
 
     /** A step of a candidate. */

@@ -97,8 +97,8 @@ final class LockRoundTrips {
     }
 
     /**
-     * Releases the lock while nothing gets through to the server, and says whether the caller could continue nevertheless. The lock is free
-     * in the end.
+     * Releases the lock while nothing gets through to the server, and says whether the caller could continue
+     * nevertheless. The lock is free in the end.
      */
     boolean releaseWaitsForTheServer() throws Exception {
         try (ZooKeeperProxy proxy = ZooKeeperProxy.start(servers.leaderAddress());

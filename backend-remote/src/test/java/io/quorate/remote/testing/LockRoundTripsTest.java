@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * The figures that the README publishes: what each step of our lock costs, and beside it, measured in the same run by the same
- * means, what it costs with Curator's, since a comparison is worth what its baseline is.
+ * The figures that the README publishes: what each step of our lock costs, and beside it, measured in the same run by
+ * the same means, what it costs with Curator's, since a comparison is worth what its baseline is.
  */
 class LockRoundTripsTest {
     private static final Map<Step, Figures> QUORATE_LOCK = Map.of(

@@ -4,7 +4,10 @@ import java.util.concurrent.CompletableFuture;
 
 /** One client's handle on a lock, with the steps whose cost {@link LockRoundTrips} measures. */
 interface LockSubject extends AutoCloseable {
-    /** Opens a handle with a session of its own; the session is connected when this returns, and nothing else has happened. */
+    /**
+     * Opens a handle with a session of its own; the session is connected when this returns, and nothing else has
+     * happened.
+     */
     interface Opener {
         LockSubject open(String connectString, String path) throws Exception;
     }

@@ -12,7 +12,10 @@ import org.apache.curator.retry.RetryOneTime;
 /** Opens the clients whose frames the tests count. */
 final class MeasuredClients {
 
-    /** The longest that the servers grant. A session renews itself every sixth of it, so that no renewal falls into a measurement. */
+    /**
+     * The longest that the servers grant. A session renews itself every sixth of it, so that no renewal falls into a
+     * measurement.
+     */
     private static final Duration SESSION_TIMEOUT = Duration.ofMillis(SessionTimeouts.MAXIMUM_MILLIS);
 
     private static final int CURATOR_MILLIS = 10_000;

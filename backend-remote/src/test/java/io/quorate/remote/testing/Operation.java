@@ -4,7 +4,9 @@ import org.apache.zookeeper.ZooDefs.OpCode;
 
 /** An operation of ZooKeeper's client protocol. */
 public enum Operation {
-    /** The handshake that opens or renews a session; it has no operation code, being the first frame of a connection. */
+    /**
+     * The handshake that opens or renews a session; it has no operation code, being the first frame of a connection.
+     */
     CONNECT("connect", Integer.MIN_VALUE, Effect.SESSION),
     NOTIFICATION("notification", OpCode.notification, Effect.SESSION),
     CREATE("create", OpCode.create, Effect.WRITE),

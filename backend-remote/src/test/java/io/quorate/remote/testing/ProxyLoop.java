@@ -23,12 +23,14 @@ import org.jspecify.annotations.Nullable;
  * <p>All state is confined to that thread, except the queue of commands.
  */
 final class ProxyLoop implements Runnable {
-    /** How long nothing may pass before the proxy counts as quiet: time enough for a client to answer what it was sent. */
+    /**
+     * How long nothing may pass before the proxy counts as quiet: time enough for a client to answer what it was sent.
+     */
     private static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
 
     /**
-     * The delay of each reply during a recording. A server on the same machine may answer the first of two successive requests before the
-     * client has written the second. Without the delay, it would seem that the client had waited.
+     * The delay of each reply during a recording. A server on the same machine may answer the first of two successive
+     * requests before the client has written the second. Without the delay, it would seem that the client had waited.
      */
     private static final long HOLD_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -231,8 +233,8 @@ final class ProxyLoop implements Runnable {
     }
 
     /**
-     * Returns the time up to which replies may be delivered. A busy machine may stop a client between two successive requests. Therefore, replies of a
-     * recording also wait until no other thread of this process has anything to do.
+     * Returns the time up to which replies may be delivered. A busy machine may stop a client between two successive
+     * requests. Therefore, replies of a recording also wait until no other thread of this process has anything to do.
      */
     long repliesUntilNanos(long firstDueNanos) {
         long now = nowNanos();

@@ -5,16 +5,16 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.lock.DistributedLock;
 import io.quorate.lease.LockLease;
+import io.quorate.lock.DistributedLock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Our own lock, by a session that renews itself so seldom that no renewal falls into a measurement: nothing that it sends has to
- * be left out of the count.
+ * Our own lock, by a session that renews itself so seldom that no renewal falls into a measurement: nothing that it
+ * sends has to be left out of the count.
  */
 final class QuorateLockSubject implements LockSubject {
     private static final String LOCKS = "/locks/";

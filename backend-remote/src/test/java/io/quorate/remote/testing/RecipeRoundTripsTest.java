@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
 import io.quorate.lease.Acquirable;
-import io.quorate.lock.DistributedReadWriteLock.WriteLease;
 import io.quorate.lease.LockLease;
+import io.quorate.lock.DistributedReadWriteLock.WriteLease;
 import io.quorate.lock.SemaphoreOptions;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +31,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Counts the frames for acquisitions and hand-overs of the recipes, and compares them with Curator's in the same run. */
+/**
+ * Counts the frames for acquisitions and hand-overs of the recipes, and compares them with Curator's in the same run.
+ */
 class RecipeRoundTripsTest {
 
     private final List<AutoCloseable> opened = new ArrayList<>();
@@ -145,7 +147,10 @@ class RecipeRoundTripsTest {
 
         private final String queue;
 
-        /** The watches of a session besides that on whom it waits for: one on its ticket and, with a semaphore, two on the permits. */
+        /**
+         * The watches of a session besides that on whom it waits for: one on its ticket and, with a semaphore, two on
+         * the permits.
+         */
         private final int ownWatches;
 
         private final int roundTripsOfCurator;
@@ -238,8 +243,9 @@ class RecipeRoundTripsTest {
     }
 
     /**
-     * Ten readers wait behind four writers, and three of the writers release. Quorate's readers watch the last writer, and neither receive nor
-     * send anything before it leaves. Curator's readers all watch the first writer, and list the queue again after each release.
+     * Ten readers wait behind four writers, and three of the writers release. Quorate's readers watch the last writer,
+     * and neither receive nor send anything before it leaves. Curator's readers all watch the first writer, and list
+     * the queue again after each release.
      */
     @Test
     void readersBehindSeveralWritersAreNotWokenBeforeTheLastOfThemLeaves() throws Exception {

@@ -26,7 +26,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Counts the frames for putting, taking and finishing tasks, and compares them with Curator's queue in the same run. */
+/**
+ * Counts the frames for putting, taking and finishing tasks, and compares them with Curator's queue in the same run.
+ */
 class TaskQueueRoundTripsTest {
 
     private static final int TASKS = 40;

@@ -18,14 +18,14 @@ import java.util.function.Supplier;
  * A proxy on the loopback interface between ZooKeeper clients and one server address, which reads the client protocol:
  * it counts what clients send, and breaks connections at the moment a test chooses.
  *
- * <p>A fault holds for every connection of the proxy; a test that wants to cut off one of two clients gives each a proxy of
- * its own. A fault is in force when the method that calls for it returns, and calling for it twice is the same as once.
- * A connection that sends what is not the protocol is closed; the others do not notice. The server need not be up: clients
- * are disconnected until it is.
+ * <p>A fault holds for every connection of the proxy; a test that wants to cut off one of two clients gives each a
+ * proxy of its own. A fault is in force when the method that calls for it returns, and calling for it twice is the same
+ * as once. A connection that sends what is not the protocol is closed; the others do not notice. The server need not be
+ * up: clients are disconnected until it is.
  *
- * <p>Each proxy has one thread, which all forwarding and counting happens on, and which also calls the predicates a test
- * supplies and completes the futures it gets; these must not block or call the proxy. All methods may be called from any
- * other thread.
+ * <p>Each proxy has one thread, which all forwarding and counting happens on, and which also calls the predicates a
+ * test supplies and completes the futures it gets; these must not block or call the proxy. All methods may be called
+ * from any other thread.
  */
 public final class ZooKeeperProxy implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -83,8 +83,8 @@ public final class ZooKeeperProxy implements AutoCloseable {
     // Counting.
 
     /**
-     * Leaves the frames that match out of all counts, traces and notions of quiet, for example an adapter's own renewals of
-     * its session. Pings are always left out. A reply goes with its request. The last call holds.
+     * Leaves the frames that match out of all counts, traces and notions of quiet, for example an adapter's own
+     * renewals of its session. Pings are always left out. A reply goes with its request. The last call holds.
      */
     public void leaveOut(Predicate<Frame> frames) {
         run(() -> loop.leaveOut(frames));
@@ -98,8 +98,8 @@ public final class ZooKeeperProxy implements AutoCloseable {
     /**
      * Waits until the proxy is quiet, and counts from then on.
      *
-     * <p>While a count is in progress every reply and notification is held for some 20 ms before it reaches the client, so
-     * that two requests sent back to back are seen as that, however fast the server is.
+     * <p>While a count is in progress every reply and notification is held for some 20 ms before it reaches the client,
+     * so that two requests sent back to back are seen as that, however fast the server is.
      *
      * @throws IllegalStateException if the proxy does not become quiet within 10 s
      */
@@ -167,24 +167,25 @@ public final class ZooKeeperProxy implements AutoCloseable {
     }
 
     /**
-     * Loses everything servers send, while requests still reach them, until {@link #restore()}: a client's session lives on
-     * and its writes are committed, but it hears of nothing. No request forwarded in that time is ever answered.
+     * Loses everything servers send, while requests still reach them, until {@link #restore()}: a client's session
+     * lives on and its writes are committed, but it hears of nothing. No request forwarded in that time is ever
+     * answered.
      */
     public void cutReplies() {
         run(loop::loseReplies);
     }
 
     /**
-     * Ends {@link #cut()} and {@link #cutReplies()}. A connection that forwarded or lost something while replies were being
-     * lost is dropped.
+     * Ends {@link #cut()} and {@link #cutReplies()}. A connection that forwarded or lost something while replies were
+     * being lost is dropped.
      */
     public void restore() {
         run(loop::restore);
     }
 
     /**
-     * Reads nothing and forwards nothing, while connections stay open and new ones are accepted, until {@link #resume()}:
-     * the peers see silence.
+     * Reads nothing and forwards nothing, while connections stay open and new ones are accepted, until
+     * {@link #resume()}: the peers see silence.
      */
     public void hang() {
         run(loop::hang);
@@ -196,8 +197,8 @@ public final class ZooKeeperProxy implements AutoCloseable {
     }
 
     /**
-     * Delivers every frame received from now on this much later than it was received, in each direction, and so adds twice
-     * the delay to a round trip. Frames are not slowed down by each other. Zero ends the delay.
+     * Delivers every frame received from now on this much later than it was received, in each direction, and so adds
+     * twice the delay to a round trip. Frames are not slowed down by each other. Zero ends the delay.
      */
     public void delay(Duration eachWay) {
         if (eachWay.isNegative()) {
@@ -211,19 +212,19 @@ public final class ZooKeeperProxy implements AutoCloseable {
      * delivering the reply: the client cannot know whether its request was carried out, and it was. Replies to earlier
      * requests are delivered before.
      *
-     * @return completed with the lost reply when the connection was dropped, or with what the predicate threw; cancelling it
-     *     disarms the fault. The proxy cancels it when it is closed
+     * @return completed with the lost reply when the connection was dropped, or with what the predicate threw;
+     *     cancelling it disarms the fault. The proxy cancels it when it is closed
      */
     public CompletableFuture<Frame> cutAfterRequest(Predicate<Frame> request) {
         return arm(request, CutTrigger.Moment.AFTER_REQUEST);
     }
 
     /**
-     * Drops the connection of the next request that matches instead of forwarding it: the client cannot know whether its
-     * request was carried out, and it was not. Earlier requests are forwarded before.
+     * Drops the connection of the next request that matches instead of forwarding it: the client cannot know whether
+     * its request was carried out, and it was not. Earlier requests are forwarded before.
      *
-     * @return completed with the lost request when the connection was dropped, or with what the predicate threw; cancelling
-     *     it disarms the fault. The proxy cancels it when it is closed
+     * @return completed with the lost request when the connection was dropped, or with what the predicate threw;
+     *     cancelling it disarms the fault. The proxy cancels it when it is closed
      */
     public CompletableFuture<Frame> cutBeforeRequest(Predicate<Frame> request) {
         return arm(request, CutTrigger.Moment.BEFORE_REQUEST);
@@ -236,11 +237,11 @@ public final class ZooKeeperProxy implements AutoCloseable {
     }
 
     /**
-     * Closes all sockets and waits for the proxy's thread to end. Closing twice is fine; any other call on a closed proxy
-     * throws {@link IllegalStateException}.
+     * Closes all sockets and waits for the proxy's thread to end. Closing twice is fine; any other call on a closed
+     * proxy throws {@link IllegalStateException}.
      *
-     * @throws IllegalStateException if something other than a connection went wrong while the proxy ran, for example in a
-     *     test's predicate
+     * @throws IllegalStateException if something other than a connection went wrong while the proxy ran, for example in
+     *     a test's predicate
      */
     @Override
     public void close() {

@@ -154,8 +154,8 @@ class ZooKeeperProxyTest {
     }
 
     /**
-     * Else the server might answer the first request of a batch before the last was written, which now and then it does,
-     * and the batch would seem to be two.
+     * Else the server might answer the first request of a batch before the last was written, which now and then it
+     * does, and the batch would seem to be two.
      */
     @Test
     void repliesAreHeldDuringARecording() throws Exception {

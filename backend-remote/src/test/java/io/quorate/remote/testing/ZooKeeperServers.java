@@ -48,8 +48,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The servers are made from ZooKeeper's public classes rather than Curator's {@code TestingServer}, which listens on
  * every interface and keeps the server it runs to itself; of curator-test, the configuration of an ensemble is used.
- * Servers listen on the loopback interface only, and their data is deleted on {@link #close()}. A server keeps its port and
- * its data over a stop and a start.
+ * Servers listen on the loopback interface only, and their data is deleted on {@link #close()}. A server keeps its port
+ * and its data over a stop and a start.
  *
  * <p>Servers are named by index, from 0. Not thread-safe: one test thread uses it.
  */
@@ -87,7 +87,10 @@ public final class ZooKeeperServers implements TestedServers, AutoCloseable {
         return ensemble(size, DEFAULT_TICK);
     }
 
-    /** A running ensemble; all its servers serve when this returns. Session timeouts as in {@link #standalone(Duration)}. */
+    /**
+     * A running ensemble; all its servers serve when this returns. Session timeouts as in
+     * {@link #standalone(Duration)}.
+     */
     public static ZooKeeperServers ensemble(int size, Duration tick) throws Exception {
         if (size < 2) {
             throw new IllegalArgumentException(
@@ -331,7 +334,10 @@ public final class ZooKeeperServers implements TestedServers, AutoCloseable {
                 .collect(Collectors.toSet());
     }
 
-    /** The number of watches clients hold, summed over the running servers; persistent ones count for each kind of event. */
+    /**
+     * The number of watches clients hold, summed over the running servers; persistent ones count for each kind of
+     * event.
+     */
     @Override
     public int watches() {
         return running()
@@ -420,8 +426,8 @@ public final class ZooKeeperServers implements TestedServers, AutoCloseable {
     }
 
     /**
-     * Sets the counter that numbers the sequential children of a node, as so many creations would have. Nothing may be under way at the
-     * node; the servers of an ensemble are all set.
+     * Sets the counter that numbers the sequential children of a node, as so many creations would have. Nothing may be
+     * under way at the node; the servers of an ensemble are all set.
      *
      * @throws IllegalArgumentException if there is no such node
      */
@@ -429,7 +435,9 @@ public final class ZooKeeperServers implements TestedServers, AutoCloseable {
         changeStat(path, stat -> stat.setCversion(next));
     }
 
-    /** Sets the version of a node, as so many changes of its data would have. Otherwise like {@link #setNextSequence}. */
+    /**
+     * Sets the version of a node, as so many changes of its data would have. Otherwise like {@link #setNextSequence}.
+     */
     public void setVersion(String path, int version) {
         changeStat(path, stat -> stat.setVersion(version));
     }

@@ -1,6 +1,6 @@
 /**
- * The ground the ZooKeeper backend's tests stand on: in-process servers that can be looked into, and a proxy that counts
- * what a client sends and breaks the connection where a test says so.
+ * The ground the ZooKeeper backend's tests stand on: in-process servers that can be looked into, and a proxy that
+ * counts what a client sends and breaks the connection where a test says so.
  *
  * <p>{@link io.quorate.remote.testing.ZooKeeperServers} runs a single server or an ensemble.
  * {@link io.quorate.remote.testing.ZooKeeperProxy} stands between a client and one server address; a test that has two

@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * A command that runs while a lease is held.
  *
- * <p>The run lasts until the command and all processes that it has started have ended. If no renewal proves the lease in
- * time, they get {@code TERM}, and {@code KILL} before the proof ends. So none of them runs beside the next holder.
+ * <p>The run lasts until the command and all processes that it has started have ended. If no renewal proves the lease
+ * in time, they get {@code TERM}, and {@code KILL} before the proof ends. So none of them runs beside the next holder.
  */
 final class GuardedProcess {
 

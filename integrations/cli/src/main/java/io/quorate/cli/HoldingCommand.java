@@ -93,8 +93,8 @@ abstract class HoldingCommand implements Callable<Integer> {
         Duration longest = parent.sessionTimeout().dividedBy(4);
         if (grace.compareTo(longest) > 0) {
             throw new IllegalArgumentException(
-                    "with a session timeout of " + parent.sessionTimeout().toSeconds()
-                            + " s, the grace can be at most " + longest.toMillis() + " ms; raise --session-timeout");
+                    "with a session timeout of " + parent.sessionTimeout().toSeconds() + " s, the grace can be at most "
+                            + longest.toMillis() + " ms; raise --session-timeout");
         }
         try (Signals signals = new Signals()) {
             try (Quorate quorate = parent.open()) {

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Receives the signals of this process. Before there is a command, a signal ends the wait. Afterwards it is queued.
  *
- * <p>A terminal or a supervisor may signal the whole process group, and the command must not get the signal twice.
- * Java does not report the sender of a signal. So an idle {@code cat} runs in the group as a witness: if the signal ends
- * the witness, the command has received it, too.
+ * <p>A terminal or a supervisor may signal the whole process group, and the command must not get the signal twice. Java
+ * does not report the sender of a signal. So an idle {@code cat} runs in the group as a witness: if the signal ends the
+ * witness, the command has received it, too.
  */
 final class Signals implements AutoCloseable {
 
@@ -162,8 +162,8 @@ final class Signals implements AutoCloseable {
     /**
      * Sets the handler of a signal, or the default.
      *
-     * <p>The JDK has no other way to learn which signal has arrived than {@code sun.misc.Signal}. By reflection, because the compiler warns of each use,
-     * and nothing can suppress that.
+     * <p>The JDK has no other way to learn which signal has arrived than {@code sun.misc.Signal}. By reflection,
+     * because the compiler warns of each use, and nothing can suppress that.
      */
     private static void handle(String name, @Nullable InvocationHandler handler) {
         try {

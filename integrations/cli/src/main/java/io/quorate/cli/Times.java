@@ -33,7 +33,10 @@ final class Times {
         };
     }
 
-    /** Returns a time of the day here, and how far it is from another one, such as {@code 2026-12-23 22:41:07 (12 min ago)}. */
+    /**
+     * Returns a time of the day here, and how far it is from another one, such as {@code 2026-12-23 22:41:07 (12 min
+     * ago)}.
+     */
     static String text(Instant instant, Instant now) {
         Duration passed = Duration.ofSeconds(Duration.between(instant, now).toSeconds());
         String distance = passed.isNegative() ? "in " + text(passed.negated()) : text(passed) + " ago";

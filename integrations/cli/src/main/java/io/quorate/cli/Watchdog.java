@@ -13,9 +13,9 @@ import java.util.stream.Collectors;
 /**
  * A shell that kills a {@link ProcessTree} if this process dies or freezes.
  *
- * <p>Without it, the command would run beside the next holder once the session has expired. The shell reads lines
- * from a pipe: the seconds for which the lease is proven, and the ids of the processes. It kills them if the pipe closes,
- * or if that time passes without a new line. It runs in its own session, so that a signal to the group misses it.
+ * <p>Without it, the command would run beside the next holder once the session has expired. The shell reads lines from
+ * a pipe: the seconds for which the lease is proven, and the ids of the processes. It kills them if the pipe closes, or
+ * if that time passes without a new line. It runs in its own session, so that a signal to the group misses it.
  */
 final class Watchdog implements AutoCloseable {
 

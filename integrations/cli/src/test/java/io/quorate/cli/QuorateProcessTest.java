@@ -208,8 +208,8 @@ final class QuorateProcessTest {
     }
 
     /**
-     * Returns whether this process was started in the background of a script, or by {@code nohup}: its children ignore the signal as well, and cannot
-     * change that.
+     * Returns whether this process was started in the background of a script, or by {@code nohup}: its children ignore
+     * the signal as well, and cannot change that.
      */
     private static boolean isIgnored(String signal) throws IOException {
         long bit = signal.equals("HUP") ? 1 : 2;

@@ -7,9 +7,9 @@ import io.quorate.SessionId;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreaker.ManualOverride;
 import io.quorate.breaker.CircuitBreakerOptions;
+import io.quorate.internal.EscapingLogger;
 import io.quorate.job.ScheduledJob;
 import io.quorate.lease.Contender;
-import io.quorate.internal.EscapingLogger;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -137,7 +137,9 @@ final class Actions {
         return "ended the override of " + name;
     }
 
-    /** Returns a breaker that takes no part in the decisions of the others, unless the application uses the same client. */
+    /**
+     * Returns a breaker that takes no part in the decisions of the others, unless the application uses the same client.
+     */
     private CircuitBreaker breaker(String name) {
         try {
             return quorate.circuitBreaker(name, PASSIVE);

@@ -24,8 +24,8 @@ final class Facts {
     /**
      * Returns the rows of a section, the details of one of them, and what the other sections would show.
      *
-     * @param parameters the {@code section}; a text to {@code search} for; {@code from} which row on, and how many {@code rows}; {@code sort} to
-     *     begin with the urgent ones; the name of one {@code item} to show in detail
+     * @param parameters the {@code section}; a text to {@code search} for; {@code from} which row on, and how many
+     *     {@code rows}; {@code sort} to begin with the urgent ones; the name of one {@code item} to show in detail
      * @throws IllegalArgumentException if a parameter makes no sense
      */
     Map<String, Object> answer(Map<String, String> parameters) throws InterruptedException {

@@ -14,10 +14,12 @@ import java.util.Optional;
 import org.slf4j.Logger;
 
 /**
- * A web page that shows who holds which lock and who waits, who leads, which instance runs which configuration, and how the members are.
+ * A web page that shows who holds which lock and who waits, who leads, which instance runs which configuration, and how
+ * the members are.
  *
- * <p>It listens on loopback only, and changes nothing unless {@link InspectorOptions.Builder#actions} allows it. It watches the backend only while a
- * page is open. Give it a client of its own if the application is busy: all clients of a backend see the same.
+ * <p>It listens on loopback only, and changes nothing unless {@link InspectorOptions.Builder#actions} allows it. It
+ * watches the backend only while a page is open. Give it a client of its own if the application is busy: all clients of
+ * a backend see the same.
  */
 public final class Inspector implements AutoCloseable {
 
@@ -79,11 +81,11 @@ public final class Inspector implements AutoCloseable {
     }
 
     /**
-     * Returns the address of the page with the token that actions need. Without {@linkplain
-     * InspectorOptions.Builder#actions actions}, it equals {@link #uri}.
+     * Returns the address of the page with the token that actions need. Without
+     * {@linkplain InspectorOptions.Builder#actions actions}, it equals {@link #uri}.
      *
-     * <p>Treat it as a password. The inspector neither logs the token nor sends it in a response, and each start creates
-     * a new one.
+     * <p>Treat it as a password. The inspector neither logs the token nor sends it in a response, and each start
+     * creates a new one.
      */
     public URI operatorUri() {
         return site.token().map(token -> uri().resolve("#token=" + token)).orElseGet(this::uri);

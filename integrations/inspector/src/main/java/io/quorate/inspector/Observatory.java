@@ -21,7 +21,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The state of the backend, as the inspector knows it. While a page is open, it watches the recipes, and asks for the members and sessions now and then.
+ * The state of the backend, as the inspector knows it. While a page is open, it watches the recipes, and asks for the
+ * members and sessions now and then.
  *
  * <p>Safe for use by many threads.
  */

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the exchanges of the HTTP server on a bounded number of threads that slow clients cannot occupy.
  *
- * <p>The JDK's server reads a request and writes its response on one of these threads, without a timeout. If an exchange
- * finds no free thread, this class interrupts the thread that has waited longest for its client. The interrupt closes
- * that connection.
+ * <p>The JDK's server reads a request and writes its response on one of these threads, without a timeout. If an
+ * exchange finds no free thread, this class interrupts the thread that has waited longest for its client. The interrupt
+ * closes that connection.
  */
 final class RequestThreads implements Executor, AutoCloseable {
 

@@ -24,8 +24,8 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * Answers the requests of the page. It knows nothing of the server that receives them.
  *
- * <p>A page of another site can make a browser send requests here, but it cannot set the host. An action needs
- * the token, which no response contains: any user of this machine can ask for the page.
+ * <p>A page of another site can make a browser send requests here, but it cannot set the host. An action needs the
+ * token, which no response contains: any user of this machine can ask for the page.
  */
 final class Site {
 

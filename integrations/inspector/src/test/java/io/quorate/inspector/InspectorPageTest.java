@@ -34,7 +34,8 @@ import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
 
 /**
- * Looks at the page in a real browser, and makes the screenshots of the documentation: with {@code -Dscreenshots=docs/images}, from the project's root.
+ * Looks at the page in a real browser, and makes the screenshots of the documentation: with
+ * {@code -Dscreenshots=docs/images}, from the project's root.
  *
  * <p>Skipped where Chromium and its driver are not on the path.
  */
@@ -244,7 +245,10 @@ final class InspectorPageTest {
         }
     }
 
-    /** Returns whether a chart has some values. For the screenshots of the documentation, it has to have more, one per second. */
+    /**
+     * Returns whether a chart has some values. For the screenshots of the documentation, it has to have more, one per
+     * second.
+     */
     private boolean hasChart(int secondsOfDocumentation) {
         List<WebElement> charts = browser.findElements(By.cssSelector(".chart polyline"));
         int least = System.getProperty("screenshots") == null ? 2 : secondsOfDocumentation;

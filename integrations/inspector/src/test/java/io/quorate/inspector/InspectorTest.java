@@ -404,7 +404,9 @@ final class InspectorTest {
         }
     }
 
-    /** Returns the backend with a function that receives each call to it and its sessions, and returns the final result. */
+    /**
+     * Returns the backend with a function that receives each call to it and its sessions, and returns the final result.
+     */
     private Backend observed(BiFunction<String, Object, Object> onReturn) {
         return observed(
                 Backend.class,
@@ -415,7 +417,10 @@ final class InspectorTest {
                         : onReturn.apply(call, result));
     }
 
-    /** Returns an object that passes the name and the first argument of each call, with its result, to a function that returns the final result. */
+    /**
+     * Returns an object that passes the name and the first argument of each call, with its result, to a function that
+     * returns the final result.
+     */
     private static <T> T observed(Class<T> type, Object target, BiFunction<String, Object, Object> onReturn) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> {

@@ -9,7 +9,8 @@ import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Shows a member of an embedded ensemble in Micrometer registries. Needs {@code quorate-backend-embedded}, which this module does not bring.
+ * Shows a member of an embedded ensemble in Micrometer registries. Needs {@code quorate-backend-embedded}, which this
+ * module does not bring.
  *
  * <p>The tag {@code member} has the names of {@link EnsembleMember#describe()}, such as {@code member-1}.
  */

@@ -1,13 +1,4 @@
 package io.quorate.micrometer;
-import io.quorate.spi.SessionEvent.OperationEnded;
-import io.quorate.spi.SessionEvent.Result;
-import io.quorate.spi.SessionEvent.Operation;
-import io.quorate.spi.SessionEvent;
-import io.quorate.breaker.BreakerEvent;
-import io.quorate.config.ConfigEvent;
-import io.quorate.job.JobEvent;
-import io.quorate.leader.LeadershipEvent;
-import io.quorate.lease.LockEvent;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
@@ -18,9 +9,18 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.quorate.QuorateListener;
 import io.quorate.SessionId;
+import io.quorate.breaker.BreakerEvent;
 import io.quorate.breaker.CircuitBreaker;
+import io.quorate.config.ConfigEvent;
+import io.quorate.job.JobEvent;
 import io.quorate.job.JobSnapshot;
+import io.quorate.leader.LeadershipEvent;
 import io.quorate.lease.Lease.LossCause;
+import io.quorate.lease.LockEvent;
+import io.quorate.spi.SessionEvent;
+import io.quorate.spi.SessionEvent.Operation;
+import io.quorate.spi.SessionEvent.OperationEnded;
+import io.quorate.spi.SessionEvent.Result;
 import io.quorate.spi.SessionState;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,11 +36,13 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Records the events of clients in Micrometer registries. Set it as the {@linkplain io.quorate.QuorateOptions.Builder#listener listener} of one
- * client, or of several, whose figures are then added up.
+ * Records the events of clients in Micrometer registries. Set it as the
+ * {@linkplain io.quorate.QuorateOptions.Builder#listener listener} of one client, or of several, whose figures are then
+ * added up.
  *
- * <p>The tag of a lock, a leadership or any other recipe is its family: {@code orders} for {@code orders/42}. Its meters appear with the value 0 when
- * the first event of the family arrives. After {@value #MAX_FAMILIES} families of one recipe, further ones share the tag {@value #OTHER}.
+ * <p>The tag of a lock, a leadership or any other recipe is its family: {@code orders} for {@code orders/42}. Its
+ * meters appear with the value 0 when the first event of the family arrives. After {@value #MAX_FAMILIES} families of
+ * one recipe, further ones share the tag {@value #OTHER}.
  *
  * <p>Safe for use by many threads.
  */
@@ -69,8 +71,8 @@ public final class QuorateMetrics implements QuorateListener, MeterBinder {
     private volatile boolean bound;
 
     /**
-     * Creates metrics without a registry, for a framework that calls {@link #bindTo}. They keep the first {@value #MAX_EARLY} events until that call, and
-     * drop further ones.
+     * Creates metrics without a registry, for a framework that calls {@link #bindTo}. They keep the first
+     * {@value #MAX_EARLY} events until that call, and drop further ones.
      */
     public QuorateMetrics() {}
 

@@ -1,10 +1,4 @@
 package io.quorate.micrometer;
-import io.quorate.spi.SessionEvent;
-import io.quorate.breaker.BreakerEvent;
-import io.quorate.config.ConfigEvent;
-import io.quorate.job.JobEvent;
-import io.quorate.leader.LeadershipEvent;
-import io.quorate.lease.LockEvent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,17 +10,23 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.Bytes;
 import io.quorate.QuorateListener.Event;
 import io.quorate.QuorateListener.EventsDropped;
-import io.quorate.spi.SessionEvent.Operation;
-import io.quorate.spi.SessionEvent.OperationEnded;
-import io.quorate.spi.SessionEvent.Result;
 import io.quorate.SessionId;
+import io.quorate.breaker.BreakerEvent;
 import io.quorate.breaker.CircuitBreaker.State;
+import io.quorate.config.ConfigEvent;
 import io.quorate.config.ConfigSnapshot;
 import io.quorate.embedded.EnsembleMember;
 import io.quorate.embedded.MemberOptions;
 import io.quorate.embedded.MemberSecurity;
+import io.quorate.job.JobEvent;
 import io.quorate.job.JobSnapshot;
+import io.quorate.leader.LeadershipEvent;
 import io.quorate.lease.Lease.LossCause;
+import io.quorate.lease.LockEvent;
+import io.quorate.spi.SessionEvent;
+import io.quorate.spi.SessionEvent.Operation;
+import io.quorate.spi.SessionEvent.OperationEnded;
+import io.quorate.spi.SessionEvent.Result;
 import io.quorate.spi.SessionState;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -7,8 +7,8 @@ import io.quorate.Quorate;
 import io.quorate.QuorateException;
 import io.quorate.lease.Contender;
 import io.quorate.lease.Lease;
-import io.quorate.lock.DistributedLock;
 import io.quorate.lease.LockLease;
+import io.quorate.lock.DistributedLock;
 import io.quorate.spi.Ticker;
 import java.util.Map;
 import java.util.Optional;
@@ -21,11 +21,11 @@ import net.javacrumbs.shedlock.support.LockException;
 /**
  * Keeps the locks of ShedLock in Quorate. An application needs one, and declares it as its {@code LockProvider}.
  *
- * <p>The lock {@code report} of ShedLock is the lock {@code shedlock:report} of Quorate. If the process of a task ends, its lock becomes free as soon as
- * the session has expired, and need not wait for the end of {@code lockAtMostFor}.
+ * <p>The lock {@code report} of ShedLock is the lock {@code shedlock:report} of Quorate. If the process of a task ends,
+ * its lock becomes free as soon as the session has expired, and need not wait for the end of {@code lockAtMostFor}.
  *
- * <p>{@code lockAtMostFor} ends the lease even if the task still runs. {@code lockAtLeastFor} holds even if the process ends; it is measured by the clock
- * of the backend, so the clocks of the instances may differ.
+ * <p>{@code lockAtMostFor} ends the lease even if the task still runs. {@code lockAtLeastFor} holds even if the process
+ * ends; it is measured by the clock of the backend, so the clocks of the instances may differ.
  *
  * <p>Safe for use by many threads. The client remains the caller's to close.
  */
@@ -43,11 +43,13 @@ public final class QuorateLockProvider implements ExtensibleLockProvider {
     }
 
     /**
-     * Acquires the lock if it is free and {@code lockAtLeastFor} of the last task is over. Does not wait for other holders.
+     * Acquires the lock if it is free and {@code lockAtLeastFor} of the last task is over. Does not wait for other
+     * holders.
      *
      * @return the lock, or empty if the task must not run
      * @throws QuorateException if the backend did not answer within the operation timeout of the client
-     * @throws InvalidKeyException if the name of the lock breaks the grammar of keys, for example because it ends with a slash
+     * @throws InvalidKeyException if the name of the lock breaks the grammar of keys, for example because it ends with
+     *     a slash
      * @throws LockException if the thread is interrupted; the task must not run
      */
     @Override
@@ -60,8 +62,9 @@ public final class QuorateLockProvider implements ExtensibleLockProvider {
     }
 
     /**
-     * Returns the lease under which a task of this provider runs, for its token and its guard. Ask for it at the beginning of the task: if {@code
-     * lockAtMostFor} ends before the task, another thread of this process may hold the next lease under the same name.
+     * Returns the lease under which a task of this provider runs, for its token and its guard. Ask for it at the
+     * beginning of the task: if {@code lockAtMostFor} ends before the task, another thread of this process may hold the
+     * next lease under the same name.
      *
      * @param lockName the name of the lock, as {@code @SchedulerLock} states it
      * @return empty if no task of this provider runs under the lock
@@ -87,7 +90,10 @@ public final class QuorateLockProvider implements ExtensibleLockProvider {
         }
     }
 
-    /** Returns the lock of a new task. Empty if {@code lockAtLeastFor} of the last task is not over, or if the lease is lost. */
+    /**
+     * Returns the lock of a new task. Empty if {@code lockAtLeastFor} of the last task is not over, or if the lease is
+     * lost.
+     */
     private Optional<SimpleLock> begin(LockConfiguration configuration, DistributedLock lock, LockLease lease)
             throws InterruptedException {
         long start = ticker.nanos();

@@ -13,8 +13,8 @@ import java.time.Instant;
 /**
  * Reserves a lock until {@code lockAtLeastFor} is over, even if the process of its holder ends.
  *
- * <p>The backend stores the end of the reservation. All times are readings of the backend's clock: the moment at which it created the ticket of the lease,
- * and the time that has passed since then.
+ * <p>The backend stores the end of the reservation. All times are readings of the backend's clock: the moment at which
+ * it created the ticket of the lease, and the time that has passed since then.
  */
 final class Reservation {
 

@@ -24,7 +24,10 @@ final class ShedLockContractTest extends AbstractExtensibleLockProviderIntegrati
         this.faults = faults;
     }
 
-    /** Some locks of the contract last for two seconds. On a busy machine, the first use of the classes may take as long. */
+    /**
+     * Some locks of the contract last for two seconds. On a busy machine, the first use of the classes may take as
+     * long.
+     */
     @BeforeAll
     static void loadClasses(Quorate quorate) {
         new QuorateLockProvider(quorate)

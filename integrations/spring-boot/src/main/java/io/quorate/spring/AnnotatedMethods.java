@@ -24,9 +24,11 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
 
 /**
- * Finds the methods with {@link ClusterScheduled} and {@link LeaderOnly} in all beans, and puts a proxy around beans that have the latter.
+ * Finds the methods with {@link ClusterScheduled} and {@link LeaderOnly} in all beans, and puts a proxy around beans
+ * that have the latter.
  *
- * <p>It has no order, so it runs after the processors that create other proxies, and before the one of {@code @Scheduled}.
+ * <p>It has no order, so it runs after the processors that create other proxies, and before the one of
+ * {@code @Scheduled}.
  */
 final class AnnotatedMethods implements BeanPostProcessor {
 

@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the backend for its health, at most every {@value #KEPT_SECONDS} seconds. Spring Boot 3 and 4 have different types for the answer, so each has its own
- * indicator.
+ * Asks the backend for its health, at most every {@value #KEPT_SECONDS} seconds. Spring Boot 3 and 4 have different
+ * types for the answer, so each has its own indicator.
  */
 final class CachedHealth {
 

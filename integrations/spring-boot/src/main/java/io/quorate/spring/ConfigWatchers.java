@@ -12,7 +12,8 @@ import java.util.function.Function;
 /**
  * Creates watchers of live configurations, to be declared as beans.
  *
- * <p>If the application has a {@code jakarta.validation.Validator}, a configuration that violates a constraint of its class never becomes current.
+ * <p>If the application has a {@code jakarta.validation.Validator}, a configuration that violates a constraint of its
+ * class never becomes current.
  */
 public final class ConfigWatchers {
 
@@ -42,8 +43,8 @@ public final class ConfigWatchers {
     }
 
     /**
-     * Watches a configuration, and waits for its first valid value, so that {@link ConfigWatcher#current()} always has one. With
-     * {@code quorate.start=lazily} it does not wait.
+     * Watches a configuration, and waits for its first valid value, so that {@link ConfigWatcher#current()} always has
+     * one. With {@code quorate.start=lazily} it does not wait.
      *
      * @param name the name, as for {@link Quorate#watchConfig}
      * @throws InterruptedException if the thread is interrupted while it waits

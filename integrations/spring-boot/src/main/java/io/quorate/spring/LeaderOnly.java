@@ -7,17 +7,17 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Lets a method of a bean run only on the instance that leads. On all others, a call returns at once. Meant for methods with Spring's
- * {@code @Scheduled}.
+ * Lets a method of a bean run only on the instance that leads. On all others, a call returns at once. Meant for methods
+ * with Spring's {@code @Scheduled}.
  *
- * <p>The starter lets this instance compete for the leadership. If the leadership is about to end, the thread that runs the method is
- * interrupted. At shutdown, a running method first gets {@code quorate.leader-only-grace} to finish, 5 seconds by default. Another
- * instance leads once the method has ended, at the latest 5 seconds after the interrupt.
+ * <p>The starter lets this instance compete for the leadership. If the leadership is about to end, the thread that runs
+ * the method is interrupted. At shutdown, a running method first gets {@code quorate.leader-only-grace} to finish, 5
+ * seconds by default. Another instance leads once the method has ended, at the latest 5 seconds after the interrupt.
  *
  * <p>If every method of a leadership has thrown three times in a row, this instance lets the next one lead.
  *
- * <p>If a bean is a {@link io.quorate.leader.LeaderLatch} or {@link io.quorate.leader.LeaderElection} with the same name, that bean alone
- * decides when a term ends. It does not wait for the method.
+ * <p>If a bean is a {@link io.quorate.leader.LeaderLatch} or {@link io.quorate.leader.LeaderElection} with the same
+ * name, that bean alone decides when a term ends. It does not wait for the method.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

@@ -40,7 +40,10 @@ final class LeaderOnlyWork {
         locked(() -> failures.put(method, 0));
     }
 
-    /** Allows the methods to run until the leadership is about to end. The future completes when none of them runs any more. */
+    /**
+     * Allows the methods to run until the leadership is about to end. The future completes when none of them runs any
+     * more.
+     */
     CompletableFuture<Void> lead(Leadership leadership) {
         return begin(new Term(leadership, true, new CompletableFuture<>()));
     }

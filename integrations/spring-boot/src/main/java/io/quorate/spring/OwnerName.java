@@ -4,7 +4,9 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import org.springframework.core.env.Environment;
 
-/** Names this instance by application, host and process id, because the process id alone is the same in many containers. */
+/**
+ * Names this instance by application, host and process id, because the process id alone is the same in many containers.
+ */
 final class OwnerName {
 
     private static final int MAX_LENGTH = 128;

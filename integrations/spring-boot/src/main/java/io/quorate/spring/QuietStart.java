@@ -8,8 +8,9 @@ import org.springframework.boot.logging.LoggerConfiguration;
 import org.springframework.boot.logging.LoggingSystem;
 
 /**
- * Silences ZooKeeper's client while the application waits for the backend. The client logs a stack trace for each attempt to connect, and these would hide the
- * message that says why the start failed. A logger whose level the user has set stays as it is.
+ * Silences ZooKeeper's client while the application waits for the backend. The client logs a stack trace for each
+ * attempt to connect, and these would hide the message that says why the start failed. A logger whose level the user
+ * has set stays as it is.
  */
 final class QuietStart {
 
@@ -34,7 +35,10 @@ final class QuietStart {
         return configuration != null && configuration.getConfiguredLevel() != null;
     }
 
-    /** Lets the loggers log again. Not called after a failure, because the client may still try to connect until it is closed. */
+    /**
+     * Lets the loggers log again. Not called after a failure, because the client may still try to connect until it is
+     * closed.
+     */
     void end() {
         if (logging != null) {
             silenced.forEach(name -> logging.setLogLevel(name, null));

@@ -1,11 +1,11 @@
 package io.quorate.spring;
 
-import io.quorate.spi.Backends;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.QuorateListener;
 import io.quorate.QuorateOptions;
 import io.quorate.spi.Backend;
+import io.quorate.spi.Backends;
 import io.quorate.spring.QuorateProperties.Start;
 import jakarta.validation.Validator;
 import java.util.List;
@@ -28,8 +28,8 @@ import org.springframework.core.env.Environment;
 /**
  * Creates the beans of Quorate. Each of them is created only if the application has none of its type.
  *
- * <p>Spring destroys a bean before those that it depends on: first the client, which releases everything it holds, then the backend, and at last the member
- * of an embedded quorum.
+ * <p>Spring destroys a bean before those that it depends on: first the client, which releases everything it holds, then
+ * the backend, and at last the member of an embedded quorum.
  */
 @AutoConfiguration(
         afterName = {

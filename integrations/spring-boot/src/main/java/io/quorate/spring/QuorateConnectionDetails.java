@@ -2,7 +2,10 @@ package io.quorate.spring;
 
 import org.springframework.boot.autoconfigure.service.connection.ConnectionDetails;
 
-/** The backend to connect to. A bean of this type replaces the property {@code quorate.uri}, for example with the address of a container of a test. */
+/**
+ * The backend to connect to. A bean of this type replaces the property {@code quorate.uri}, for example with the
+ * address of a container of a test.
+ */
 @FunctionalInterface
 public interface QuorateConnectionDetails extends ConnectionDetails {
 

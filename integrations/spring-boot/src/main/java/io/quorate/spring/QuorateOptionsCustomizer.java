@@ -2,7 +2,10 @@ package io.quorate.spring;
 
 import io.quorate.QuorateOptions;
 
-/** Changes the options of the client that the starter opens. Beans of this type run in their order, after the properties were applied. */
+/**
+ * Changes the options of the client that the starter opens. Beans of this type run in their order, after the properties
+ * were applied.
+ */
 @FunctionalInterface
 public interface QuorateOptionsCustomizer {
 

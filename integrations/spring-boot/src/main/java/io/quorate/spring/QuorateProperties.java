@@ -10,14 +10,17 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * The properties of the starter. Spring Boot's processor turns the sentences below into the metadata that editors show.
  *
  * @param enabled Whether to create the beans. If false, no other property is needed.
- * @param uri URI of the backend, such as "zookeeper://host1:2181,host2:2181/shop". With "embedded:", locks exclude only the threads of this instance.
+ * @param uri URI of the backend, such as "zookeeper://host1:2181,host2:2181/shop". With "embedded:", locks exclude only
+ *     the threads of this instance.
  * @param member Member of an embedded quorum, which this instance runs instead of using quorate.uri.
  * @param start Whether the start of the application waits for the backend.
  * @param namespace Key below which all keys of this application live, such as "/shop". By default there is none.
  * @param sessionTimeout Time without a sign of life after which the backend frees what this instance holds.
  * @param operationTimeout Time that a blocking operation without a limit of its own waits for the backend.
- * @param ownerName Name of this instance, as people see it in the queue of a lock. By default the name of the application, the host and the process id.
- * @param leaderOnlyGrace Time that a running leader-only method may take to finish at shutdown before its thread is interrupted.
+ * @param ownerName Name of this instance, as people see it in the queue of a lock. By default the name of the
+ *     application, the host and the process id.
+ * @param leaderOnlyGrace Time that a running leader-only method may take to finish at shutdown before its thread is
+ *     interrupted.
  */
 @ConfigurationProperties("quorate")
 record QuorateProperties(

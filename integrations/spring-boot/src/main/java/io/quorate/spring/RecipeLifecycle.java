@@ -30,10 +30,12 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Starts the beans and annotated methods that compete with other instances, and hands them over first when the application shuts down.
+ * Starts the beans and annotated methods that compete with other instances, and hands them over first when the
+ * application shuts down.
  *
- * <p>It has the highest phase. It therefore starts after the web server, and stops before the server waits for its requests, so that another instance leads
- * meanwhile. Locks stay held: the client releases them when Spring destroys it, after all phases.
+ * <p>It has the highest phase. It therefore starts after the web server, and stops before the server waits for its
+ * requests, so that another instance leads meanwhile. Locks stay held: the client releases them when Spring destroys
+ * it, after all phases.
  */
 final class RecipeLifecycle implements SmartLifecycle {
 
@@ -53,7 +55,8 @@ final class RecipeLifecycle implements SmartLifecycle {
      * Something that competes with other instances.
      *
      * @param handOver begins to end it
-     * @param awaitEnd waits until its body has ended, at most for the grace that its options name, and not for the backend
+     * @param awaitEnd waits until its body has ended, at most for the grace that its options name, and not for the
+     *     backend
      */
     private record Started(Runnable handOver, Runnable awaitEnd) {}
 
@@ -164,7 +167,10 @@ final class RecipeLifecycle implements SmartLifecycle {
 
     // ---------------------------------------------------------------- shutdown
 
-    /** Hands over everything at the same time. Then waits for the bodies, which may need beans that Spring destroys later. */
+    /**
+     * Hands over everything at the same time. Then waits for the bodies, which may need beans that Spring destroys
+     * later.
+     */
     @Override
     public void stop() {
         running = false;
@@ -197,7 +203,8 @@ final class RecipeLifecycle implements SmartLifecycle {
     }
 
     /**
-     * Spring 7 asks this before it pauses the context of a test that is not in use. A closed latch could not resume, so the beans keep running.
+     * Spring 7 asks this before it pauses the context of a test that is not in use. A closed latch could not resume, so
+     * the beans keep running.
      */
     public boolean isPauseable() {
         return false;

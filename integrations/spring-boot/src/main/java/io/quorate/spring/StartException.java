@@ -4,7 +4,10 @@ import static io.quorate.internal.Printable.printable;
 
 import org.jspecify.annotations.Nullable;
 
-/** The application cannot start. {@link StartFailureAnalyzer} prints the message and the advice instead of a stack trace. */
+/**
+ * The application cannot start. {@link StartFailureAnalyzer} prints the message and the advice instead of a stack
+ * trace.
+ */
 final class StartException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

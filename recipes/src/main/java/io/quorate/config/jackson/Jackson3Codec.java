@@ -22,8 +22,9 @@ import tools.jackson.databind.exc.UnrecognizedPropertyException;
 import tools.jackson.databind.exc.ValueInstantiationException;
 
 /**
- * Does with Jackson 3, whose packages begin with {@code tools.jackson}, what {@link JacksonCodec} does with Jackson 2: decodes a configuration that is
- * one JSON or YAML document, and encodes and decodes the value of an {@link AtomicValue}. It refuses the same documents for the same reasons.
+ * Does with Jackson 3, whose packages begin with {@code tools.jackson}, what {@link JacksonCodec} does with Jackson 2:
+ * decodes a configuration that is one JSON or YAML document, and encodes and decodes the value of an
+ * {@link AtomicValue}. It refuses the same documents for the same reasons.
  */
 public final class Jackson3Codec<T> implements ConfigCodec<T>, ValueCodec<T> {
 

@@ -24,14 +24,16 @@ import java.io.IOException;
 import java.util.stream.Collectors;
 
 /**
- * Decodes a configuration that is one JSON document, or a YAML document with a mapper of Jackson's YAML module. Also encodes and decodes the value of an
- * {@link AtomicValue} as such a document. This class is for Jackson 2; {@link Jackson3Codec} is for Jackson 3.
+ * Decodes a configuration that is one JSON document, or a YAML document with a mapper of Jackson's YAML module. Also
+ * encodes and decodes the value of an {@link AtomicValue} as such a document. This class is for Jackson 2;
+ * {@link Jackson3Codec} is for Jackson 3.
  *
- * <p>The codec refuses unknown and repeated properties, missing properties of a record or constructor, nulls for primitives, and text after the document. The
- * reason names the path, or the line and column, and never a value. Jackson stops at the first error.
+ * <p>The codec refuses unknown and repeated properties, missing properties of a record or constructor, nulls for
+ * primitives, and text after the document. The reason names the path, or the line and column, and never a value.
+ * Jackson stops at the first error.
  *
- * <p>For an atomic value, the mapper decides about missing properties and nulls for primitives, so that a release can read what an earlier one has
- * stored. Unknown properties are still refused, because an update would drop them.
+ * <p>For an atomic value, the mapper decides about missing properties and nulls for primitives, so that a release can
+ * read what an earlier one has stored. Unknown properties are still refused, because an update would drop them.
  */
 public final class JacksonCodec<T> implements ConfigCodec<T>, ValueCodec<T> {
 

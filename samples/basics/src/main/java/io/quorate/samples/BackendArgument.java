@@ -1,9 +1,12 @@
 package io.quorate.samples;
 
-import io.quorate.spi.Backends;
 import io.quorate.spi.Backend;
+import io.quorate.spi.Backends;
 
-/** The one argument of a sample: the URI of the backend that it runs on. Without it a sample runs on a quorum in its own process. */
+/**
+ * The one argument of a sample: the URI of the backend that it runs on. Without it a sample runs on a quorum in its own
+ * process.
+ */
 final class BackendArgument {
 
     private static final String EMBEDDED = "embedded:";
@@ -25,8 +28,8 @@ final class BackendArgument {
     }
 
     /**
-     * Creates the backend, for all clients of the sample: two that opened {@code embedded:} one by one would each have a quorum
-     * to themselves, and never meet.
+     * Creates the backend, for all clients of the sample: two that opened {@code embedded:} one by one would each have
+     * a quorum to themselves, and never meet.
      *
      * @throws IllegalArgumentException if there is more than one argument, or it is not the URI of a backend
      */

@@ -19,7 +19,9 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** A client that divides its calls among three instances of a service, while one is shut down and another one crashes. */
+/**
+ * A client that divides its calls among three instances of a service, while one is shut down and another one crashes.
+ */
 public final class BalancedCalls {
 
     private static final int CALLS = 60;
@@ -32,8 +34,8 @@ public final class BalancedCalls {
     /**
      * Runs the story.
      *
-     * @param args the URI of a backend, such as {@code zookeeper://localhost:2181/samples}, or nothing for a quorum in this
-     *     process
+     * @param args the URI of a backend, such as {@code zookeeper://localhost:2181/samples}, or nothing for a quorum in
+     *     this process
      */
     public static void main(String[] args) throws Exception {
         try (Backend backend = BackendArgument.create(args)) {

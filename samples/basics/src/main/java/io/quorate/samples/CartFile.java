@@ -16,8 +16,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * The carts of one shard: a log on a disk that all instances share.
  *
- * <p>Each line begins with the fencing token of its writer. An owner begins with a line of its own, and from there on readers
- * ignore lines with smaller tokens: what an instance writes after another one has taken over changes nothing.
+ * <p>Each line begins with the fencing token of its writer. An owner begins with a line of its own, and from there on
+ * readers ignore lines with smaller tokens: what an instance writes after another one has taken over changes nothing.
  */
 final class CartFile implements AutoCloseable {
 

@@ -26,8 +26,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One of three processes of {@link ThreeProcesses}: a member of the quorum, a worker that counts under a lock shared by all, and a
- * candidate for the leadership of the work, whose leader changes the pace once.
+ * One of three processes of {@link ThreeProcesses}: a member of the quorum, a worker that counts under a lock shared by
+ * all, and a candidate for the leadership of the work, whose leader changes the pace once.
  */
 final class CountingMember {
 
@@ -126,7 +126,9 @@ final class CountingMember {
         return count + 1;
     }
 
-    /** The first member that leads the ensemble and holds the lock behind the half waits, once, for somebody to kill it. */
+    /**
+     * The first member that leads the ensemble and holds the lock behind the half waits, once, for somebody to kill it.
+     */
     private void offerToBeKilled(LockLease lease) throws InterruptedException {
         if (quorate.get(HALFWAY).isEmpty()) {
             quorate.commit(Commit.builder()

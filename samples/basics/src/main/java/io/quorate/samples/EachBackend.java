@@ -22,7 +22,8 @@ public final class EachBackend {
     /**
      * Takes a lock on one backend after the other.
      *
-     * @param args the URI of a ZooKeeper server, such as {@code zookeeper://localhost:2181/samples}, or nothing to start one here
+     * @param args the URI of a ZooKeeper server, such as {@code zookeeper://localhost:2181/samples}, or nothing to
+     *     start one here
      */
     public static void main(String[] args) throws Exception {
         Path directory = Files.createTempDirectory("quorate-sample");

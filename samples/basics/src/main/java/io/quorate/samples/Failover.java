@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Three workers count to three hundred under one lock, on a quorum of three members inside this process. In the middle, while a worker
- * holds the lock, the member that leads is killed.
+ * Three workers count to three hundred under one lock, on a quorum of three members inside this process. In the middle,
+ * while a worker holds the lock, the member that leads is killed.
  */
 public final class Failover {
 

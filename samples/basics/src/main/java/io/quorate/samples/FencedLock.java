@@ -13,8 +13,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Three workers add to one balance under one lock. The first is stopped in the middle, for longer than her session lasts, wakes up, and
- * writes: too late, and refused.
+ * Three workers add to one balance under one lock. The first is stopped in the middle, for longer than her session
+ * lasts, wakes up, and writes: too late, and refused.
  */
 public final class FencedLock {
 
@@ -31,7 +31,8 @@ public final class FencedLock {
     /**
      * Runs the story.
      *
-     * @param args the URI of a ZooKeeper server, such as {@code zookeeper://localhost:2181/samples}, or nothing to start one here
+     * @param args the URI of a ZooKeeper server, such as {@code zookeeper://localhost:2181/samples}, or nothing to
+     *     start one here
      */
     public static void main(String[] args) throws Exception {
         try (SampleServer server = SampleServer.of(args);

@@ -15,8 +15,8 @@ public final class FirstGroup {
     /**
      * Joins a group and shows its members.
      *
-     * @param args the URI of a backend, such as {@code zookeeper://localhost:2181/samples}, or nothing for a quorum in this
-     *     process
+     * @param args the URI of a backend, such as {@code zookeeper://localhost:2181/samples}, or nothing for a quorum in
+     *     this process
      */
     public static void main(String[] args) throws InterruptedException {
         run(BackendArgument.uri(args));

@@ -16,7 +16,8 @@ public final class FirstLatch {
     /**
      * Stands for the leadership, and writes something as the leader.
      *
-     * @param args the URI of a backend, such as {@code zookeeper://localhost:2181/samples}, or nothing for a quorum in this process
+     * @param args the URI of a backend, such as {@code zookeeper://localhost:2181/samples}, or nothing for a quorum in
+     *     this process
      */
     public static void main(String[] args) throws InterruptedException {
         run(BackendArgument.uri(args));

@@ -17,8 +17,8 @@ public final class FirstTaskQueue {
     /**
      * Prints the label of one order.
      *
-     * @param args the URI of a backend, such as {@code zookeeper://localhost:2181/samples}, or nothing for a quorum in this
-     *     process
+     * @param args the URI of a backend, such as {@code zookeeper://localhost:2181/samples}, or nothing for a quorum in
+     *     this process
      */
     public static void main(String[] args) throws InterruptedException {
         run(BackendArgument.uri(args));

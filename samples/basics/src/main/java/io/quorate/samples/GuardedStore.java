@@ -1,13 +1,13 @@
 package io.quorate.samples;
 
 import io.quorate.BackendUnavailableException;
-import io.quorate.spi.Backends;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.QuorateOptions;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.GuardedBackend;
 import io.quorate.breaker.GuardedBackendOptions;
+import io.quorate.spi.Backends;
 import io.quorate.spi.Read;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -37,7 +37,8 @@ public final class GuardedStore {
     /**
      * Cuts the backend off, and lets it come back.
      *
-     * @param args the URI of a ZooKeeper server, such as {@code zookeeper://localhost:2181/samples}, or nothing to start one here
+     * @param args the URI of a ZooKeeper server, such as {@code zookeeper://localhost:2181/samples}, or nothing to
+     *     start one here
      */
     public static void main(String[] args) throws Exception {
         try (SampleServer server = SampleServer.of(args);

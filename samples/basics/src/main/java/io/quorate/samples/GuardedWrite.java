@@ -15,7 +15,8 @@ public final class GuardedWrite {
     /**
      * Takes a lock, writes under its guard, and releases it.
      *
-     * @param args the URI of a backend, such as {@code zookeeper://localhost:2181/samples}, or nothing for a quorum in this process
+     * @param args the URI of a backend, such as {@code zookeeper://localhost:2181/samples}, or nothing for a quorum in
+     *     this process
      */
     public static void main(String[] args) throws InterruptedException {
         run(BackendArgument.uri(args));

@@ -20,7 +20,8 @@ public final class HangingTask {
     /**
      * Waits for the task no longer than its time.
      *
-     * @param args the URI of a backend, such as {@code zookeeper://localhost:2181/samples}, or nothing for a quorum in this process
+     * @param args the URI of a backend, such as {@code zookeeper://localhost:2181/samples}, or nothing for a quorum in
+     *     this process
      */
     public static void main(String[] args) throws InterruptedException, ExecutionException {
         ExecutorService threads = Executors.newSingleThreadExecutor();

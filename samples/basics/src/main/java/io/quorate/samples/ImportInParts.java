@@ -15,8 +15,8 @@ public final class ImportInParts {
     /**
      * Imports all parts that are missing.
      *
-     * @param args the URI of a backend, such as {@code zookeeper://localhost:2181/samples}, or nothing for a quorum in this
-     *     process
+     * @param args the URI of a backend, such as {@code zookeeper://localhost:2181/samples}, or nothing for a quorum in
+     *     this process
      */
     public static void main(String[] args) throws InterruptedException {
         try (Quorate quorate = Quorate.open(BackendArgument.uri(args))) {

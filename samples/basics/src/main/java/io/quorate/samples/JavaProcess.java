@@ -43,7 +43,10 @@ final class JavaProcess {
         }
     }
 
-    /** Kills a process as {@code kill -9} does. Its last lines can still be read, which {@link Process#destroyForcibly} would prevent. */
+    /**
+     * Kills a process as {@code kill -9} does. Its last lines can still be read, which {@link Process#destroyForcibly}
+     * would prevent.
+     */
     static void kill(Process process) {
         boolean unused = process.toHandle().destroyForcibly();
     }

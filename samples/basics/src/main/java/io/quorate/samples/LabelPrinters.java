@@ -12,7 +12,10 @@ import io.quorate.spi.Backend;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Two workers print the labels of orders. One of them stops in the middle of an order, and another order can never be printed. */
+/**
+ * Two workers print the labels of orders. One of them stops in the middle of an order, and another order can never be
+ * printed.
+ */
 public final class LabelPrinters {
 
     private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -24,8 +27,8 @@ public final class LabelPrinters {
     /**
      * Prints the labels of three orders.
      *
-     * @param args the URI of a backend, such as {@code zookeeper://localhost:2181/samples}, or nothing for a quorum in this
-     *     process
+     * @param args the URI of a backend, such as {@code zookeeper://localhost:2181/samples}, or nothing for a quorum in
+     *     this process
      */
     public static void main(String[] args) throws InterruptedException {
         try (Backend backend = BackendArgument.create(args)) {

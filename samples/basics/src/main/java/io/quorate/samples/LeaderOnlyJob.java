@@ -24,7 +24,8 @@ public final class LeaderOnlyJob {
     /**
      * Lets one instance lead and do the job, closes it, and lets the other one take over.
      *
-     * @param args the URI of a backend, such as {@code zookeeper://localhost:2181/samples}, or nothing for a quorum in this process
+     * @param args the URI of a backend, such as {@code zookeeper://localhost:2181/samples}, or nothing for a quorum in
+     *     this process
      */
     public static void main(String[] args) throws InterruptedException {
         try (Backend backend = BackendArgument.create(args)) {

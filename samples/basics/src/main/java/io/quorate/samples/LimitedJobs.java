@@ -2,8 +2,8 @@ package io.quorate.samples;
 
 import io.quorate.Quorate;
 import io.quorate.QuorateOptions;
-import io.quorate.lock.DistributedSemaphore;
 import io.quorate.lease.LockLease;
+import io.quorate.lock.DistributedSemaphore;
 import io.quorate.lock.SemaphoreOptions;
 import io.quorate.spi.Backend;
 import java.util.ArrayList;
@@ -16,7 +16,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Eight jobs of different sizes on two instances, of which no more run at the same time than four units of capacity allow. */
+/**
+ * Eight jobs of different sizes on two instances, of which no more run at the same time than four units of capacity
+ * allow.
+ */
 public final class LimitedJobs {
 
     private static final List<String> INSTANCES = List.of("ana", "ben");
@@ -34,7 +37,8 @@ public final class LimitedJobs {
     /**
      * Runs the jobs.
      *
-     * @param args the URI of a backend, such as {@code zookeeper://localhost:2181/samples}, or nothing for a quorum in this process
+     * @param args the URI of a backend, such as {@code zookeeper://localhost:2181/samples}, or nothing for a quorum in
+     *     this process
      */
     public static void main(String[] args) throws Exception {
         try (Backend backend = BackendArgument.create(args)) {

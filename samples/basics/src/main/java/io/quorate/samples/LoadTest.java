@@ -24,8 +24,8 @@ public final class LoadTest {
     /**
      * Runs the load test.
      *
-     * @param args the URI of a backend, such as {@code zookeeper://localhost:2181/samples}, or nothing for a quorum in this
-     *     process
+     * @param args the URI of a backend, such as {@code zookeeper://localhost:2181/samples}, or nothing for a quorum in
+     *     this process
      */
     public static void main(String[] args) throws Exception {
         try (Backend backend = BackendArgument.create(args)) {

@@ -1,10 +1,10 @@
 package io.quorate.samples;
-import io.quorate.leader.LeadershipEvent;
-import io.quorate.lease.LockEvent;
 
 import io.quorate.Quorate;
 import io.quorate.QuorateListener;
 import io.quorate.QuorateOptions;
+import io.quorate.leader.LeadershipEvent;
+import io.quorate.lease.LockEvent;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 
@@ -37,7 +37,8 @@ public final class MeteredClient {
     /**
      * Acquires some locks, and prints the counts.
      *
-     * @param args the URI of a backend, such as {@code zookeeper://localhost:2181/samples}, or nothing for a quorum in this process
+     * @param args the URI of a backend, such as {@code zookeeper://localhost:2181/samples}, or nothing for a quorum in
+     *     this process
      */
     public static void main(String[] args) throws InterruptedException {
         run(BackendArgument.uri(args));

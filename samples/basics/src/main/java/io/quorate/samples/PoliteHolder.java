@@ -15,7 +15,8 @@ public final class PoliteHolder {
     /**
      * Holds a lock until somebody asks for it.
      *
-     * @param args the URI of a backend, such as {@code zookeeper://localhost:2181/samples}, or nothing for a quorum in this process
+     * @param args the URI of a backend, such as {@code zookeeper://localhost:2181/samples}, or nothing for a quorum in
+     *     this process
      */
     public static void main(String[] args) throws InterruptedException {
         try (Backend backend = BackendArgument.create(args)) {

@@ -1,7 +1,7 @@
 package io.quorate.samples;
 
-import io.quorate.spi.Backends;
 import io.quorate.Quorate;
+import io.quorate.spi.Backends;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -16,8 +16,8 @@ import org.apache.zookeeper.server.embedded.ExitHandler;
 import org.apache.zookeeper.server.embedded.ZooKeeperServerEmbedded;
 
 /**
- * The ZooKeeper server of a sample that cuts the network, and for which an embedded quorum will not do: the one that the user
- * names, or a real one, started in this process for the occasion.
+ * The ZooKeeper server of a sample that cuts the network, and for which an embedded quorum will not do: the one that
+ * the user names, or a real one, started in this process for the occasion.
  *
  * @param uri where it is
  * @param sessionTimeout a short session that it grants, so that nobody waits long for a story about one that expires

@@ -31,7 +31,8 @@ public final class ScheduledReport {
     /**
      * Lets two instances write three reports, one each second, and prints what became of them.
      *
-     * @param args the URI of a backend, such as {@code zookeeper://localhost:2181/samples}, or nothing for a quorum in this process
+     * @param args the URI of a backend, such as {@code zookeeper://localhost:2181/samples}, or nothing for a quorum in
+     *     this process
      */
     public static void main(String[] args) throws InterruptedException {
         try (Backend backend = BackendArgument.create(args)) {

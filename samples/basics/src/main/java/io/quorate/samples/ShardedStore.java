@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A store of shopping carts in several processes, each of which serves some of its shards. A client finds the right one for each
- * customer, while a process is killed, another one joins, and one is shut down.
+ * A store of shopping carts in several processes, each of which serves some of its shards. A client finds the right one
+ * for each customer, while a process is killed, another one joins, and one is shut down.
  */
 public final class ShardedStore {
 
@@ -21,7 +21,8 @@ public final class ShardedStore {
     /**
      * Runs the story.
      *
-     * @param args the URI of a ZooKeeper server, such as {@code zookeeper://localhost:2181/samples}, or nothing to start one here
+     * @param args the URI of a ZooKeeper server, such as {@code zookeeper://localhost:2181/samples}, or nothing to
+     *     start one here
      */
     public static void main(String[] args) throws Exception {
         Path directory = Files.createTempDirectory("quorate-store");

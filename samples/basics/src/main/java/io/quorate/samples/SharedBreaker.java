@@ -9,11 +9,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Three instances of a shop that call a flaky HTTP service through one circuit breaker: what two learn the hard way, the third
- * knows without a single failed call.
+ * Three instances of a shop that call a flaky HTTP service through one circuit breaker: what two learn the hard way,
+ * the third knows without a single failed call.
  *
- * <p>On {@code zookeeper://…} each instance is a JVM of its own, a {@link ShopInstance}. The quorum of {@code embedded:} is private to its
- * process, so there the instances are three clients in this one. Either way, nothing but the backend connects them.
+ * <p>On {@code zookeeper://…} each instance is a JVM of its own, a {@link ShopInstance}. The quorum of
+ * {@code embedded:} is private to its process, so there the instances are three clients in this one. Either way,
+ * nothing but the backend connects them.
  */
 public final class SharedBreaker {
 
@@ -31,7 +32,8 @@ public final class SharedBreaker {
     /**
      * Breaks the service, and repairs it.
      *
-     * @param args the URI of a backend, such as {@code zookeeper://localhost:2181/samples}, or nothing for a quorum in this process
+     * @param args the URI of a backend, such as {@code zookeeper://localhost:2181/samples}, or nothing for a quorum in
+     *     this process
      */
     public static void main(String[] args) throws Exception {
         String uri = BackendArgument.uri(args);

@@ -6,14 +6,17 @@ import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.QuorateOptions;
 import io.quorate.lease.Contender;
-import io.quorate.lock.DistributedReadWriteLock.WriteLease;
 import io.quorate.lease.LockLease;
+import io.quorate.lock.DistributedReadWriteLock.WriteLease;
 import io.quorate.spi.Backend;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** A catalog that many read at the same time and one changes; whoever has changed it reads on without letting another writer in between. */
+/**
+ * A catalog that many read at the same time and one changes; whoever has changed it reads on without letting another
+ * writer in between.
+ */
 public final class SharedCatalog {
 
     private static final Key PRICE = Key.of("/catalog/price");
@@ -24,7 +27,8 @@ public final class SharedCatalog {
     /**
      * Reads a price on two instances, changes it on a third, and reads it again.
      *
-     * @param args the URI of a backend, such as {@code zookeeper://localhost:2181/samples}, or nothing for a quorum in this process
+     * @param args the URI of a backend, such as {@code zookeeper://localhost:2181/samples}, or nothing for a quorum in
+     *     this process
      */
     public static void main(String[] args) throws InterruptedException {
         try (Backend backend = BackendArgument.create(args)) {

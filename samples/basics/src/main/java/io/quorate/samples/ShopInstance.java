@@ -1,7 +1,7 @@
 package io.quorate.samples;
 
-import io.quorate.spi.Backends;
 import io.quorate.spi.Backend;
+import io.quorate.spi.Backends;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.net.URI;
@@ -9,8 +9,8 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One instance of the shop as a program of its own, which {@link SharedBreaker} starts three times. It does what each line of its
- * input says, answers with one line, and ends with its input: whoever started it cannot leave it behind.
+ * One instance of the shop as a program of its own, which {@link SharedBreaker} starts three times. It does what each
+ * line of its input says, answers with one line, and ends with its input: whoever started it cannot leave it behind.
  */
 public final class ShopInstance {
 

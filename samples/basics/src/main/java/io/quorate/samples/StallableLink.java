@@ -13,8 +13,8 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * A network cable that can be stalled: while it is, no byte gets through in either direction, as for a machine that is stopped, swaps
- * itself to death, or collects garbage. No connection is closed by it, so nobody is told.
+ * A network cable that can be stalled: while it is, no byte gets through in either direction, as for a machine that is
+ * stopped, swaps itself to death, or collects garbage. No connection is closed by it, so nobody is told.
  */
 final class StallableLink implements AutoCloseable {
 

@@ -21,7 +21,10 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 
-/** One instance of the store as a program of its own, which {@link ShardedStore} starts several times. It ends with its input. */
+/**
+ * One instance of the store as a program of its own, which {@link ShardedStore} starts several times. It ends with its
+ * input.
+ */
 public final class StoreInstance {
 
     /** The name of the service. */

@@ -15,8 +15,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Three processes with one member each are a quorum of their own, without any server, and count to thirty under one lock. In the
- * middle the process whose member leads is killed with SIGKILL while it holds the lock; the other two go on.
+ * Three processes with one member each are a quorum of their own, without any server, and count to thirty under one
+ * lock. In the middle the process whose member leads is killed with SIGKILL while it holds the lock; the other two go
+ * on.
  */
 public final class ThreeProcesses {
 

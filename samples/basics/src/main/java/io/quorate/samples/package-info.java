@@ -1,6 +1,4 @@
-/**
- * Runnable programs that show each recipe at work.
- */
+/** Runnable programs that show each recipe at work. */
 @NullMarked
 package io.quorate.samples;
 

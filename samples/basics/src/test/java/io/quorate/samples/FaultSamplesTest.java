@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Runs the samples that need a backend of their own, because they kill its leader or cut its network, and looks at what they tell. */
+/**
+ * Runs the samples that need a backend of their own, because they kill its leader or cut its network, and looks at what
+ * they tell.
+ */
 final class FaultSamplesTest {
 
     @Test

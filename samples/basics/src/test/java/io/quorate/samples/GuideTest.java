@@ -15,7 +15,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks the README and the pages of docs: samples contain their code, links lead to a file and a heading, and each promise names an existing test. */
+/**
+ * Checks the README and the pages of docs: samples contain their code, links lead to a file and a heading, and each
+ * promise names an existing test.
+ */
 final class GuideTest {
 
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();

@@ -21,7 +21,8 @@ public final class AlteredBackend {
         /**
          * Returns or throws the result.
          *
-         * @param operation the name of the method; {@code watch} is followed by the scope, such as {@code watch(SUBTREE)}
+         * @param operation the name of the method; {@code watch} is followed by the scope, such as
+         *     {@code watch(SUBTREE)}
          * @param call forwards the operation and returns its result
          */
         Object of(String operation, Supplier<Object> call);

@@ -12,8 +12,8 @@ public final class Figures {
     private Figures() {}
 
     /**
-     * Returns the shortest of several times. More are measured until one reaches the goal, for up to a minute, because it says nothing about the code how
-     * busy the machine is.
+     * Returns the shortest of several times. More are measured until one reaches the goal, for up to a minute, because
+     * it says nothing about the code how busy the machine is.
      *
      * @param attempt measures once, and returns nanoseconds
      */

@@ -11,12 +11,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Finds ports for servers that must know each other's ports before they bind them, and that must find them free when they
- * return.
+ * Finds ports for servers that must know each other's ports before they bind them, and that must find them free when
+ * they return.
  *
- * <p>A port belongs to the process that listens on its twin, {@value #TWIN} ports higher, until that process ends. So no two
- * test processes get the same port, not even while nothing listens on it. All ports are below those that the system gives to
- * outgoing connections.
+ * <p>A port belongs to the process that listens on its twin, {@value #TWIN} ports higher, until that process ends. So
+ * no two test processes get the same port, not even while nothing listens on it. All ports are below those that the
+ * system gives to outgoing connections.
  */
 public final class FreePorts {
 

@@ -22,11 +22,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * The cost of an operation does not grow with the number of operations that a client has in flight, nor with its waiters, watches and locks.
+ * The cost of an operation does not grow with the number of operations that a client has in flight, nor with its
+ * waiters, watches and locks.
  *
- * <p>Each test carries out the same number of operations twice: a few at a time, and then all at once. The processor time of all threads of the
- * process counts, so that a service in this process is part of it. Work that is quadratic in the operations in flight makes the second run
- * {@value #TIMES} times as expensive.
+ * <p>Each test carries out the same number of operations twice: a few at a time, and then all at once. The processor
+ * time of all threads of the process counts, so that a service in this process is part of it. Work that is quadratic in
+ * the operations in flight makes the second run {@value #TIMES} times as expensive.
  */
 public abstract class GrowthContract extends RecipeContract {
 

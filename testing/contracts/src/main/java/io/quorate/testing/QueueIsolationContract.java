@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Only the clients of a name compete for it, on every backend and with every recipe: neither another name nor data of unknown
- * origin lets an additional client in or keeps one out.
+ * Only the clients of a name compete for it, on every backend and with every recipe: neither another name nor data of
+ * unknown origin lets an additional client in or keeps one out.
  *
  * <p>A backend's test module extends this class and supplies a fixture.
  */
@@ -68,8 +68,8 @@ public abstract class QueueIsolationContract extends RecipeContract {
     private record Turn(Recipe recipe, String name, LockLease lease) {}
 
     /**
-     * Uses every recipe under some names, makes more names from all keys that this has created, tickets and other entries of
-     * queues included, and uses every recipe under these too, all at the same time.
+     * Uses every recipe under some names, makes more names from all keys that this has created, tickets and other
+     * entries of queues included, and uses every recipe under these too, all at the same time.
      */
     @Test
     void namesMadeFromRealKeysAreIndependentOfAllOthers() {

@@ -41,7 +41,9 @@ public abstract class RecipeContract implements BackendFixture.Factory {
         fixture = newFixture();
     }
 
-    /** After each test nothing of any client is left anywhere: no session, entry of a session, watch, timer, or thread. */
+    /**
+     * After each test nothing of any client is left anywhere: no session, entry of a session, watch, timer, or thread.
+     */
     @AfterEach
     final void closeAndFindNothingLeft() {
         try {

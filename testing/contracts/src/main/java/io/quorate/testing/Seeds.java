@@ -4,7 +4,10 @@ import io.quorate.mutation.testing.MutatedClasses;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 
-/** Seeds for tests that search for failures in random schedules. Tests that pin a known failure name their seeds themselves. */
+/**
+ * Seeds for tests that search for failures in random schedules. Tests that pin a known failure name their seeds
+ * themselves.
+ */
 public final class Seeds {
 
     /** How many times as many seeds a search may take, so that no test depends on luck. */
@@ -16,7 +19,10 @@ public final class Seeds {
 
     private Seeds() {}
 
-    /** Returns the first seed: that of the environment variable {@code QUORATE_SEED}, which the gate derives from the commit, or 1. */
+    /**
+     * Returns the first seed: that of the environment variable {@code QUORATE_SEED}, which the gate derives from the
+     * commit, or 1.
+     */
     public static long first() {
         return Long.parseLong(System.getenv().getOrDefault("QUORATE_SEED", "1"));
     }
@@ -34,14 +40,17 @@ public final class Seeds {
         return LongStream.range(first(), first() + count);
     }
 
-    /** Returns how many seeds a test tries that usually tries so many: more of them if it has to notice a planted mistake. */
+    /**
+     * Returns how many seeds a test tries that usually tries so many: more of them if it has to notice a planted
+     * mistake.
+     */
     public static int count(int usual) {
         return HAS_A_MISTAKE ? PATIENCE * usual : usual;
     }
 
     /**
-     * Returns so many seeds, from the first on, and then more until a condition holds, such as that every rare event has occurred. The stream ends in
-     * any case after {@value #PATIENCE} times as many. It must be consumed one by one.
+     * Returns so many seeds, from the first on, and then more until a condition holds, such as that every rare event
+     * has occurred. The stream ends in any case after {@value #PATIENCE} times as many. It must be consumed one by one.
      */
     public static LongStream until(BooleanSupplier isComplete, int count) {
         return stream(PATIENCE * count).takeWhile(seed -> seed < first() + count(count) || !isComplete.getAsBoolean());

@@ -1,14 +1,16 @@
 package io.quorate.barrier;
-import org.junit.jupiter.params.provider.MethodSource;
 
 import io.quorate.barrier.testing.BarrierDeploymentContract;
 import io.quorate.spi.testing.BackendFixture;
 import io.quorate.spi.testing.ModelFixture;
 import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** The contract of barriers during deployments on the model backend, each test in several worlds whose random delays differ. */
+/**
+ * The contract of barriers during deployments on the model backend, each test in several worlds whose random delays
+ * differ.
+ */
 @ParameterizedClass
 @MethodSource("io.quorate.testing.Seeds#ofContracts")
 final class ModelBarrierDeploymentContractTest extends BarrierDeploymentContract {

@@ -1,5 +1,4 @@
 package io.quorate.breaker;
-import io.quorate.recipe.Projection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +10,7 @@ import io.quorate.breaker.BreakerSnapshot.Window;
 import io.quorate.breaker.CircuitBreaker.CallCounts;
 import io.quorate.breaker.CircuitBreaker.ManualOverride;
 import io.quorate.breaker.CircuitBreaker.State;
+import io.quorate.recipe.Projection;
 import io.quorate.spi.WatchBatch;
 import io.quorate.spi.WatchBatch.Change;
 import java.time.Duration;

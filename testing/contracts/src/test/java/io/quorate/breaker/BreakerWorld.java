@@ -1,10 +1,10 @@
 package io.quorate.breaker;
-import io.quorate.client.TestContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Entry;
 import io.quorate.Key;
+import io.quorate.client.TestContext;
 import io.quorate.spi.Session;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Many instances of a breaker in one world, and an observer with its own session that checks each commit.
  *
- * <p>It always checks that each state follows from the one before it, and that nothing changes under an override. A permit must be owned, and
- * belong to the state and to one of the slots. No two instances may disagree about the state at one revision (N11). The running probes
- * and the recorded successes of a round never exceed the permitted number.
+ * <p>It always checks that each state follows from the one before it, and that nothing changes under an override. A
+ * permit must be owned, and belong to the state and to one of the slots. No two instances may disagree about the state
+ * at one revision (N11). The running probes and the recorded successes of a round never exceed the permitted number.
  */
 final class BreakerWorld implements AutoCloseable {
 
@@ -157,7 +157,10 @@ final class BreakerWorld implements AutoCloseable {
             return epoch >= 0;
         }
 
-        /** Returns whether the permit of this probe may exist: it ends with its session, and another instance may then get one. */
+        /**
+         * Returns whether the permit of this probe may exist: it ends with its session, and another instance may then
+         * get one.
+         */
         private boolean isPermitted() {
             return session.filter(owner -> !owner.state().isTerminal()).isPresent();
         }
@@ -273,7 +276,9 @@ final class BreakerWorld implements AutoCloseable {
 
     void holds() {
         assertThat(violations).as("violations").isEmpty();
-        assertThat(fixture.time().uncaught()).as("exceptions of event loop tasks").isEmpty();
+        assertThat(fixture.time().uncaught())
+                .as("exceptions of event loop tasks")
+                .isEmpty();
     }
 
     int permits() {

@@ -24,7 +24,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The parameters that users of other circuit breakers know, each set by its name in each of the three ways that there are. */
+/**
+ * The parameters that users of other circuit breakers know, each set by its name in each of the three ways that there
+ * are.
+ */
 final class CircuitBreakerParametersTest {
 
     private static final CircuitBreakerOptions DEFAULTS =

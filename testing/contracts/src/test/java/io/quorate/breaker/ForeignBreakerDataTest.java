@@ -16,7 +16,10 @@ import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Data of other programs and of newer versions below a breaker: instances decide alone, or leave it out of their counts. */
+/**
+ * Data of other programs and of newer versions below a breaker: instances decide alone, or leave it out of their
+ * counts.
+ */
 final class ForeignBreakerDataTest {
 
     private static final Key ROOT = Key.of("/breakers/payments");

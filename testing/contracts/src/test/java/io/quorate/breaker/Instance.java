@@ -1,17 +1,14 @@
 package io.quorate.breaker;
-import io.quorate.recipe.RecipeContext;
-import io.quorate.spi.EventLoop;
-import io.quorate.client.TestContext;
 
-import io.quorate.Bytes;
+import io.quorate.client.TestContext;
+import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.Backend;
+import io.quorate.spi.EventLoop;
 import io.quorate.spi.Session;
-import io.quorate.spi.testing.VirtualEventLoop;
 import io.quorate.spi.testing.ModelFixture;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

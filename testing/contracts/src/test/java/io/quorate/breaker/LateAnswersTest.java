@@ -19,8 +19,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Calls that end in a later phase than they began in, and probes that end after their timeout, count for nothing.
  *
- * <p>Here such late calls lie: they succeed while the service is down, and fail while it is healthy. All other calls tell the truth.
- * So the breaker must not close while the service is down, and must not open again once it is healthy.
+ * <p>Here such late calls lie: they succeed while the service is down, and fail while it is healthy. All other calls
+ * tell the truth. So the breaker must not close while the service is down, and must not open again once it is healthy.
  */
 final class LateAnswersTest {
 

@@ -73,11 +73,13 @@ enum Mistake {
 
     Mistake(Scenario scenario, String type, String find, String replace) {
         this.scenario = scenario;
-        this.mutation =
-                new Mutation("recipes/src/main/java/io/quorate/breaker/" + type + ".java", find, replace);
+        this.mutation = new Mutation("recipes/src/main/java/io/quorate/breaker/" + type + ".java", find, replace);
     }
 
-    /** Runs the scenario of a mistake, and then the others, with the classes that have loaded this one. Returns whether one fails. */
+    /**
+     * Runs the scenario of a mistake, and then the others, with the classes that have loaded this one. Returns whether
+     * one fails.
+     */
     static boolean isNoticed(String mistake) {
         for (long seed = 1; seed <= SEEDS; seed++) {
             if (fails(valueOf(mistake).scenario, seed)) {

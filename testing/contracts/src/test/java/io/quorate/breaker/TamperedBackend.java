@@ -22,7 +22,10 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** A backend that does as another one does, but for what a test tampers with. It knows the real session of each identity. */
+/**
+ * A backend that does as another one does, but for what a test tampers with. It knows the real session of each
+ * identity.
+ */
 final class TamperedBackend implements Backend {
 
     private static final Set<String> TAMPERED = Set.of("get", "list", "snapshot", "commit");

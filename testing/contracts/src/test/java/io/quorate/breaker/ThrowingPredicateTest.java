@@ -87,7 +87,9 @@ final class ThrowingPredicateTest {
         }
     }
 
-    /** Makes a call in one of the ways that there are. Its own outcome reaches the caller, whatever a predicate throws. */
+    /**
+     * Makes a call in one of the ways that there are. Its own outcome reaches the caller, whatever a predicate throws.
+     */
     private static void call(CircuitBreaker breaker, boolean healthy, RandomGenerator random) {
         IOException down = new IOException("down");
         boolean returns = healthy || random.nextBoolean();

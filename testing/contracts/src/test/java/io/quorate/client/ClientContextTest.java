@@ -1,10 +1,10 @@
 package io.quorate.client;
-import io.quorate.recipe.RecipeContext;
-import io.quorate.spi.EventLoop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Subscription;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.spi.EventLoop;
 import io.quorate.spi.testing.ModelFixture;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;

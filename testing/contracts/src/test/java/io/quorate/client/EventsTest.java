@@ -1,12 +1,12 @@
 package io.quorate.client;
-import io.quorate.spi.SessionEvent;
-import io.quorate.lease.LockEvent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.QuorateListener;
 import io.quorate.QuorateListener.EventsDropped;
 import io.quorate.SessionId;
+import io.quorate.lease.LockEvent;
+import io.quorate.spi.SessionEvent;
 import io.quorate.spi.SessionState;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,5 +1,4 @@
 package io.quorate.client;
-import io.quorate.spi.SessionEvent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,13 +7,14 @@ import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
-import io.quorate.spi.SessionEvent.Operation;
-import io.quorate.spi.SessionEvent.OperationEnded;
-import io.quorate.spi.SessionEvent.Result;
 import io.quorate.SessionExpiredException;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
+import io.quorate.spi.SessionEvent;
+import io.quorate.spi.SessionEvent.Operation;
+import io.quorate.spi.SessionEvent.OperationEnded;
+import io.quorate.spi.SessionEvent.Result;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.Ticket;
 import java.util.ArrayList;

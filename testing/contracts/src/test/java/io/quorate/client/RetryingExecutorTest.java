@@ -1,9 +1,9 @@
 package io.quorate.client;
-import io.quorate.recipe.CallbackExecutor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.recipe.CallbackExecutor;
 import io.quorate.spi.testing.UserFailure;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

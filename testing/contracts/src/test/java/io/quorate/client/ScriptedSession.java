@@ -11,10 +11,10 @@ import io.quorate.QuorateException;
 import io.quorate.SessionId;
 import io.quorate.Subscription;
 import io.quorate.spi.Capabilities;
+import io.quorate.spi.EventLoop;
 import io.quorate.spi.Listing;
 import io.quorate.spi.QueueEntry;
 import io.quorate.spi.Read;
-import io.quorate.spi.EventLoop;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.SessionState;
@@ -38,8 +38,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session that does what a test tells it to, and nothing else: for the interleavings that a backend shows once in a thousand runs. The
- * thread of the test is its event loop.
+ * A session that does what a test tells it to, and nothing else: for the interleavings that a backend shows once in a
+ * thousand runs. The thread of the test is its event loop.
  */
 public class ScriptedSession implements Session {
 
@@ -148,7 +148,9 @@ public class ScriptedSession implements Session {
         ticketAt(100L + sequence, index, queue, sequence, ahead);
     }
 
-    /** Answers the given enqueue operation with a ticket of the given revision, for queues whose sequence starts anew. */
+    /**
+     * Answers the given enqueue operation with a ticket of the given revision, for queues whose sequence starts anew.
+     */
     public void ticketAt(long created, int index, Key queue, int sequence, int... ahead) {
         List<QueueEntry> before =
                 Arrays.stream(ahead).mapToObj(other -> place(queue, other)).toList();

@@ -1,12 +1,12 @@
 package io.quorate.client;
-import java.util.concurrent.CompletableFuture;
 
 import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.Backend;
+import io.quorate.spi.EventLoop;
 import io.quorate.spi.SessionOptions;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import io.quorate.spi.EventLoop;
 
 /** Creates contexts without threads for tests of the parts of recipes. */
 public final class TestContext {
@@ -15,7 +15,11 @@ public final class TestContext {
 
     /** Returns a context that runs callbacks in the call, and whose timers never fire. */
     public static RecipeContext on(Backend backend, SessionOptions options) {
-        return of(new SessionSource(backend, options, Events.NONE, null), Runnable::run, Runnable::run, (task, delay) -> () -> {});
+        return of(
+                new SessionSource(backend, options, Events.NONE, null),
+                Runnable::run,
+                Runnable::run,
+                (task, delay) -> () -> {});
     }
 
     /** Returns a context whose callbacks and timers run on an event loop, and whose long tasks run on an executor. */

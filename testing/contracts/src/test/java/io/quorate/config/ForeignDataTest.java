@@ -24,8 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Data of other programs, damaged data and data of a newer version of Quorate, at every place that belongs to a configuration:
- * it never becomes current, and nothing breaks on it.
+ * Data of other programs, damaged data and data of a newer version of Quorate, at every place that belongs to a
+ * configuration: it never becomes current, and nothing breaks on it.
  */
 final class ForeignDataTest {
 

@@ -12,7 +12,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The power fails at each step of writing the last good file. The next start finds the old file or the new one, complete. */
+/**
+ * The power fails at each step of writing the last good file. The next start finds the old file or the new one,
+ * complete.
+ */
 final class LastGoodFilePowerCutTest {
 
     private static final int SEEDS = 20;

@@ -16,8 +16,8 @@ import java.util.random.RandomGenerator;
 /**
  * One directory on a disk whose power fails at a chosen step.
  *
- * <p>Unforced changes may survive in part: any beginning of a file, or its length without its data, and any first few changes of the
- * directory, in order, as a journal keeps them.
+ * <p>Unforced changes may survive in part: any beginning of a file, or its length without its data, and any first few
+ * changes of the directory, in order, as a journal keeps them.
  */
 final class PowerCutDisk {
 

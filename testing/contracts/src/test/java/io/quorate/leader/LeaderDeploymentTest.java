@@ -1,14 +1,12 @@
 package io.quorate.leader;
-import org.junit.jupiter.params.provider.MethodSource;
-import io.quorate.recipe.RecipeContext;
-import io.quorate.client.TestContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.Bytes;
 import io.quorate.Key;
 import io.quorate.Quorate;
+import io.quorate.client.TestContext;
 import io.quorate.lease.Contender;
+import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.EventLoop;
 import io.quorate.spi.Session;
 import io.quorate.spi.testing.BackendFixture;
@@ -23,9 +21,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** Leader elections and latches in virtual time: restarts, releases side by side, outages, and user code that fails or hangs. */
+/**
+ * Leader elections and latches in virtual time: restarts, releases side by side, outages, and user code that fails or
+ * hangs.
+ */
 @ParameterizedClass
 @MethodSource("io.quorate.testing.Seeds#ofContracts")
 final class LeaderDeploymentTest extends RecipeContract {

@@ -19,14 +19,15 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A world of candidates for one leadership to whom everything happens that can: connections break, hang and come back, sessions expire,
- * processes pause, replies are lost, the service restarts, an operator deletes entries and the whole queue, candidates are closed and
- * stand again. The seed decides what happens when.
+ * A world of candidates for one leadership to whom everything happens that can: connections break, hang and come back,
+ * sessions expire, processes pause, replies are lost, the service restarts, an operator deletes entries and the whole
+ * queue, candidates are closed and stand again. The seed decides what happens when.
  *
- * <p>The invariants are checked after every event: at most one candidate holds the leadership at any true instant, the holder
- * has its entry, terms rise, at most one body works under a proven term, and every listener is told of whole terms. A leader whose entry
- * or live session an operator ended is left out until it hears of that: no library can keep what an operator gives away. In the end all faults are over, and then somebody
- * must lead again, everybody must be in the queue once, and closing them must leave nothing.
+ * <p>The invariants are checked after every event: at most one candidate holds the leadership at any true instant, the
+ * holder has its entry, terms rise, at most one body works under a proven term, and every listener is told of whole
+ * terms. A leader whose entry or live session an operator ended is left out until it hears of that: no library can keep
+ * what an operator gives away. In the end all faults are over, and then somebody must lead again, everybody must be in
+ * the queue once, and closing them must leave nothing.
  */
 final class LeadershipSimulation {
 
@@ -105,7 +106,9 @@ final class LeadershipSimulation {
         }
     }
 
-    /** A body that works for a while, mostly stops when it is told to, takes some time for that, and fails now and then. */
+    /**
+     * A body that works for a while, mostly stops when it is told to, takes some time for that, and fails now and then.
+     */
     private final class WorkingBody implements LeaderElection.AsyncBody {
         private @Nullable Leadership working;
 

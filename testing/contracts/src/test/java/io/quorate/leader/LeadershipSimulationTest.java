@@ -7,7 +7,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** At most one candidate leads at any instant, whatever happens to them, and somebody leads once it has stopped happening. */
+/**
+ * At most one candidate leads at any instant, whatever happens to them, and somebody leads once it has stopped
+ * happening.
+ */
 final class LeadershipSimulationTest {
 
     private static final int SEEDS = 30;

@@ -1,11 +1,11 @@
 package io.quorate.lease;
-import io.quorate.client.ScriptedSession;
-import io.quorate.client.TestContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Bytes;
 import io.quorate.Key;
+import io.quorate.client.ScriptedSession;
+import io.quorate.client.TestContext;
 import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;

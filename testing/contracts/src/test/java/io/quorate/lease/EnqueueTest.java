@@ -1,10 +1,10 @@
 package io.quorate.lease;
-import io.quorate.client.ScriptedSession;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Bytes;
 import io.quorate.Key;
+import io.quorate.client.ScriptedSession;
 import io.quorate.spi.Ticket;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,18 +1,17 @@
 package io.quorate.lease;
-import io.quorate.client.ScriptedSession;
-import io.quorate.client.TestContext;
-import io.quorate.recipe.RecipeContext;
-import io.quorate.client.TestContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Bytes;
 import io.quorate.Entry;
 import io.quorate.Key;
-import io.quorate.lease.GrantRule.Decision;
-import io.quorate.leader.QueueLeaderLatch;
+import io.quorate.client.ScriptedSession;
+import io.quorate.client.TestContext;
 import io.quorate.leader.LeaderLatchOptions;
+import io.quorate.leader.QueueLeaderLatch;
+import io.quorate.lease.GrantRule.Decision;
 import io.quorate.lease.Lease.SuspensionPolicy;
+import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.Capabilities;
@@ -42,7 +41,8 @@ final class GivenUpTest {
 
     private final ScriptedSession session = new ScriptedSession();
     private CompletableFuture<Session> opened = CompletableFuture.completedFuture(session);
-    private final RecipeContext context = TestContext.on(new OneSession(), SessionOptions.builder("a").build());
+    private final RecipeContext context =
+            TestContext.on(new OneSession(), SessionOptions.builder("a").build());
     private final List<WeakReference<?>> traces = new ArrayList<>();
 
     @AfterEach

@@ -1,5 +1,4 @@
 package io.quorate.lease;
-import io.quorate.client.ScriptedSession;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.Key;
 import io.quorate.OwnershipLostException;
 import io.quorate.Subscription;
+import io.quorate.client.ScriptedSession;
 import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.spi.EventLoop;
 import io.quorate.spi.Session;

@@ -1,5 +1,4 @@
 package io.quorate.lease;
-import io.quorate.client.ScriptedSession;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +9,7 @@ import io.quorate.CommitResult;
 import io.quorate.Key;
 import io.quorate.QuorateException;
 import io.quorate.SessionExpiredException;
+import io.quorate.client.ScriptedSession;
 import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.Ticket;

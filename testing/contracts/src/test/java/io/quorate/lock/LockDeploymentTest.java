@@ -1,10 +1,9 @@
 package io.quorate.lock;
-import org.junit.jupiter.params.provider.MethodSource;
-import io.quorate.lease.LockLease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
+import io.quorate.lease.LockLease;
 import io.quorate.spi.Session;
 import io.quorate.spi.testing.BackendFixture;
 import io.quorate.spi.testing.ModelFixture;
@@ -16,9 +15,12 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Locks and semaphores in virtual time: restarts, releases side by side, outages, and user code that fails or hangs. */
+/**
+ * Locks and semaphores in virtual time: restarts, releases side by side, outages, and user code that fails or hangs.
+ */
 @ParameterizedClass
 @MethodSource("io.quorate.testing.Seeds#ofContracts")
 final class LockDeploymentTest extends RecipeContract {

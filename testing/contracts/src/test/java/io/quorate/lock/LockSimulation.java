@@ -1,12 +1,12 @@
 package io.quorate.lock;
-import io.quorate.lease.LockLease;
-import io.quorate.lease.Acquirable;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Key;
 import io.quorate.Quorate;
+import io.quorate.lease.Acquirable;
 import io.quorate.lease.Lease.SuspensionPolicy;
+import io.quorate.lease.LockLease;
 import io.quorate.spi.testing.ModelSimulation;
 import io.quorate.spi.testing.ModelSimulation.SessionFault;
 import io.quorate.spi.testing.VirtualTime;
@@ -20,12 +20,14 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A world of users of one lock to whom everything happens that can, an operator included who deletes tickets and the whole queue. Several users
- * share a session, so that it has several tickets at a time, of several lives of the queue. The seed decides what happens when.
+ * A world of users of one lock to whom everything happens that can, an operator included who deletes tickets and the
+ * whole queue. Several users share a session, so that it has several tickets at a time, of several lives of the queue.
+ * The seed decides what happens when.
  *
- * <p>The invariants are checked after every event: those who hold the lock at one true instant are allowed to together, and a new
- * token is greater than those before. A holder whose ticket or live session an operator ended is left out until it hears of that: no
- * library can keep what an operator gives away. In the end all faults are over, and then everybody must have a turn, and closing all must leave nothing.
+ * <p>The invariants are checked after every event: those who hold the lock at one true instant are allowed to together,
+ * and a new token is greater than those before. A holder whose ticket or live session an operator ended is left out
+ * until it hears of that: no library can keep what an operator gives away. In the end all faults are over, and then
+ * everybody must have a turn, and closing all must leave nothing.
  */
 final class LockSimulation {
 
@@ -66,7 +68,9 @@ final class LockSimulation {
     private final class User {
         private final Acquirable<? extends LockLease> lock;
 
-        /** How much of the lock is taken: of a lock for reading and writing, a reader takes one and a writer everything. */
+        /**
+         * How much of the lock is taken: of a lock for reading and writing, a reader takes one and a writer everything.
+         */
         private final int weight;
 
         private @Nullable LockLease lease;

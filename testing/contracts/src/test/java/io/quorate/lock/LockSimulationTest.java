@@ -7,7 +7,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Those who hold a lock at one instant are allowed to together, whatever happens to them and to the queue, and everybody has a turn at last. */
+/**
+ * Those who hold a lock at one instant are allowed to together, whatever happens to them and to the queue, and
+ * everybody has a turn at last.
+ */
 final class LockSimulationTest {
 
     private static final int SEEDS = 30;

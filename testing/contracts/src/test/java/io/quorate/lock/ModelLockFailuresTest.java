@@ -1,5 +1,4 @@
 package io.quorate.lock;
-import io.quorate.lease.LockLease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,6 +11,7 @@ import io.quorate.QuorateOptions;
 import io.quorate.TooLargeException;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.Lease.SuspensionPolicy;
+import io.quorate.lease.LockLease;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.testing.ModelFixture;
@@ -27,7 +27,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Locks under executors and callbacks that fail, and requests that the session refuses: what is broken stays the user's own. */
+/**
+ * Locks under executors and callbacks that fail, and requests that the session refuses: what is broken stays the user's
+ * own.
+ */
 final class ModelLockFailuresTest {
 
     private static final String NAME = "orders";

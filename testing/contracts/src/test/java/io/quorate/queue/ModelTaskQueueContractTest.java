@@ -1,12 +1,11 @@
 package io.quorate.queue;
-import org.junit.jupiter.params.provider.MethodSource;
 
 import io.quorate.queue.testing.TaskQueueContract;
 import io.quorate.spi.testing.BackendFixture;
 import io.quorate.spi.testing.ModelFixture;
 import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The contract of task queues on the model backend, each test in several worlds whose random delays differ. */
 @ParameterizedClass

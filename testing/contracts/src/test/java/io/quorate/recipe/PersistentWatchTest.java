@@ -1,5 +1,4 @@
 package io.quorate.recipe;
-import io.quorate.client.TestContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,6 +6,7 @@ import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.QuorateException;
+import io.quorate.client.TestContext;
 import io.quorate.spi.Session;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;

@@ -1,12 +1,11 @@
 package io.quorate.recipes;
-import org.junit.jupiter.params.provider.MethodSource;
 
 import io.quorate.recipes.testing.FinishedLeaseContract;
 import io.quorate.spi.testing.BackendFixture;
 import io.quorate.spi.testing.ModelFixture;
 import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The contract of finished leases, on the model backend, each test with several seeds. */
 @ParameterizedClass

@@ -156,7 +156,10 @@ class BalanceTest {
                 .containsExactly(0);
     }
 
-    /** After each of many random changes, the shards are shared fairly, none is lost, and no more of them move than have to. */
+    /**
+     * After each of many random changes, the shards are shared fairly, none is lost, and no more of them move than have
+     * to.
+     */
     @Test
     void randomChangesKeepTheBalanceWithTheFewestMoves() {
         Random random = new Random(7);

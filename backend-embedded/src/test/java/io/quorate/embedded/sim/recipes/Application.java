@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The instances of a simulated application. Starts them, replaces the dead ones, and injects the {@linkplain
- * ApplicationFault faults} that a seed has chosen.
+ * The instances of a simulated application. Starts them, replaces the dead ones, and injects the
+ * {@linkplain ApplicationFault faults} that a seed has chosen.
  */
 final class Application {
 

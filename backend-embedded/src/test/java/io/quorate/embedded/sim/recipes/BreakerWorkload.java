@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>N11: no two instances see different states at one revision, and epochs never decrease while the instance is
  * connected. A local decision ends with the next shared state, and probes have permits. The {@linkplain BreakerTruth
- * committed entries} are consistent. When the service works again, all breakers close. An instance has one vote, however often it restarts.
+ * committed entries} are consistent. When the service works again, all breakers close. An instance has one vote,
+ * however often it restarts.
  */
 final class BreakerWorkload implements Workload {
 

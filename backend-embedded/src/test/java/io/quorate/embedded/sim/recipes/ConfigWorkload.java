@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * also has a watcher.
  *
  * <p>N10: no watcher sees two numbers at once. It sees each revision exactly as committed, and its revisions increase.
- * A rollback restores the exact content. Finally all watchers see the last revision, even those whose codec
- * failed when it was published.
+ * A rollback restores the exact content. Finally all watchers see the last revision, even those whose codec failed when
+ * it was published.
  */
 final class ConfigWorkload implements Workload {
 

@@ -162,7 +162,10 @@ final class LeaderWorkload implements Workload {
             return end;
         }
 
-        /** Checks that a term ends after its stop signal. Counts short steps of the client, so that its pauses do not count. */
+        /**
+         * Checks that a term ends after its stop signal. Counts short steps of the client, so that its pauses do not
+         * count.
+         */
         private void expectEnd(Leadership leadership, int steps) {
             if (working != leadership) {
                 return;

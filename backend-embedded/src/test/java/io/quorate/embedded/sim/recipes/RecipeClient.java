@@ -27,7 +27,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client of the recipes in a simulated process. Its callbacks and its users' code run on one event loop of that process.
+ * A client of the recipes in a simulated process. Its callbacks and its users' code run on one event loop of that
+ * process.
  */
 final class RecipeClient implements ClientProcess.Resident {
 
@@ -112,7 +113,10 @@ final class RecipeClient implements ClientProcess.Resident {
         }
     }
 
-    /** Returns a session that does not say which ticket is the first, as with ZooKeeper, so that its client has to read the queue. */
+    /**
+     * Returns a session that does not say which ticket is the first, as with ZooKeeper, so that its client has to read
+     * the queue.
+     */
     private static Session reticent(Session session) {
         return (Session) Proxy.newProxyInstance(
                 Session.class.getClassLoader(), new Class<?>[] {Session.class}, (proxy, method, arguments) -> {
@@ -243,7 +247,10 @@ final class RecipeClient implements ClientProcess.Resident {
         }
     }
 
-    /** Runs an action of a user on the client's event loop, after a random time of at most {@code maxMillis} on its clock. */
+    /**
+     * Runs an action of a user on the client's event loop, after a random time of at most {@code maxMillis} on its
+     * clock.
+     */
     void later(int maxMillis, Runnable action) {
         var unused = eventLoop.schedule(action, Duration.ofNanos(random().between(100_000, maxMillis * 1_000_000L)));
         process.planRun();

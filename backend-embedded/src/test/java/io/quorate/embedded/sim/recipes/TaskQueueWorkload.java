@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Clients that add numbered tasks to a small queue and process them. They complete tasks, return them, or are too slow.
- * An operator may remove the places of consumers. In some schedules one client only consumes, and the others take one task
- * and exit, so that the consumer may never see them.
+ * An operator may remove the places of consumers. In some schedules one client only consumes, and the others take one
+ * task and exit, so that the consumer may never see them.
  *
  * <p>N18: at any real time, at most one consumer has a task under a proof, and the tokens of a task increase. From its
  * confirmation until its completion, a task is in the queue once. Each result is stored once, and no task with a result

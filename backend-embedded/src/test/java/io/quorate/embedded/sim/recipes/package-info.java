@@ -3,9 +3,9 @@
  * time.
  *
  * <p>A {@link io.quorate.embedded.sim.recipes.RecipeRun} is one schedule. Its real clients run in simulated processes,
- * which faults pause, disconnect and kill. Workloads determine their actions. Most schedules also have {@linkplain
- * io.quorate.embedded.sim.recipes.ApplicationFault faults of the application}, such as deployments and failing user
- * code. After the faults end, each workload must make progress within a stated time.
+ * which faults pause, disconnect and kill. Workloads determine their actions. Most schedules also have
+ * {@linkplain io.quorate.embedded.sim.recipes.ApplicationFault faults of the application}, such as deployments and
+ * failing user code. After the faults end, each workload must make progress within a stated time.
  */
 @NullMarked
 package io.quorate.embedded.sim.recipes;

@@ -12,7 +12,10 @@ import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.ContextCustomizerFactory;
 import org.springframework.test.context.MergedContextConfiguration;
 
-/** Gives an application context its own quorum. Contexts of several test classes are equal in this respect, so that Spring can reuse them. */
+/**
+ * Gives an application context its own quorum. Contexts of several test classes are equal in this respect, so that
+ * Spring can reuse them.
+ */
 record EnsembleOfContext() implements ContextCustomizer {
 
     private static final int MEMBERS = 3;

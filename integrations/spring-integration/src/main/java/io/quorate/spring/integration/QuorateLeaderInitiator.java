@@ -21,11 +21,12 @@ import org.springframework.integration.leader.event.OnRevokedEvent;
 /**
  * Elects one instance of an application for a role of Spring Integration, and starts the endpoints of that role there.
  *
- * <p>Declare it as a bean. The application context starts and stops it, and receives an {@link OnGrantedEvent} and an {@link OnRevokedEvent} for each term.
- * A thread of its own publishes the events and calls the candidate. The leader gives up its role while its term is still proven, so that no two instances
- * lead at the same time.
+ * <p>Declare it as a bean. The application context starts and stops it, and receives an {@link OnGrantedEvent} and an
+ * {@link OnRevokedEvent} for each term. A thread of its own publishes the events and calls the candidate. The leader
+ * gives up its role while its term is still proven, so that no two instances lead at the same time.
  *
- * <p>If the candidate or a listener fails, the election logs the failure and hands over to another instance. This one takes part again after a delay.
+ * <p>If the candidate or a listener fails, the election logs the failure and hands over to another instance. This one
+ * takes part again after a delay.
  *
  * <p>At shutdown, it stops before the web server does, and therefore hands over while requests still end.
  */
@@ -42,8 +43,8 @@ public final class QuorateLeaderInitiator implements SmartLifecycle, Application
     /**
      * Creates it.
      *
-     * @param candidate its role is the name of the leadership in Quorate, for example for {@link Quorate#watchLeader}. Use a {@code DefaultCandidate} if you only
-     *     need the events
+     * @param candidate its role is the name of the leadership in Quorate, for example for {@link Quorate#watchLeader}.
+     *     Use a {@code DefaultCandidate} if you only need the events
      */
     public QuorateLeaderInitiator(Quorate quorate, Candidate candidate) {
         this.quorate = requireNonNull(quorate, "quorate");

@@ -18,11 +18,14 @@ import org.springframework.integration.support.locks.LockRegistry;
 /**
  * The locks of Spring Integration in Quorate. An application needs one.
  *
- * <p>While a lock is in use, {@link #obtain} returns the same object for its key. The registry forgets a lock that no thread holds and no object refers to.
+ * <p>While a lock is in use, {@link #obtain} returns the same object for its key. The registry forgets a lock that no
+ * thread holds and no object refers to.
  *
- * <p>The locks are re-entrant, belong to a thread and have no conditions. {@code tryLock} keeps its time limit while the backend is down. Once the session
- * of the client has ended, an acquisition fails with {@link BackendUnavailableException} as long as the backend cannot be reached. {@code unlock} throws
- * {@link OwnershipLostException} if the lock was lost in the meantime: another instance may have worked at the same time.
+ * <p>The locks are re-entrant, belong to a thread and have no conditions. {@code tryLock} keeps its time limit while
+ * the backend is down. Once the session of the client has ended, an acquisition fails with
+ * {@link BackendUnavailableException} as long as the backend cannot be reached. {@code unlock} throws
+ * {@link OwnershipLostException} if the lock was lost in the meantime: another instance may have worked at the same
+ * time.
  *
  * <p>Safe for use by many threads. The client remains the caller's to close.
  */
@@ -51,9 +54,11 @@ public final class QuorateLockRegistry implements LockRegistry<Lock> {
     }
 
     /**
-     * Creates a registry with other names. Use it if your keys are no valid names, or if other code takes the same locks through {@link Quorate#lock}.
+     * Creates a registry with other names. Use it if your keys are no valid names, or if other code takes the same
+     * locks through {@link Quorate#lock}.
      *
-     * @param names returns the name of the lock for a key, the same in all instances. Keys with the same name share a lock
+     * @param names returns the name of the lock for a key, the same in all instances. Keys with the same name share a
+     *     lock
      */
     public QuorateLockRegistry(Quorate quorate, Function<Object, String> names) {
         this.quorate = requireNonNull(quorate, "quorate");
@@ -63,7 +68,8 @@ public final class QuorateLockRegistry implements LockRegistry<Lock> {
     /**
      * Returns the lock for a key. Does not ask the backend.
      *
-     * @throws InvalidKeyException if the name of the lock breaks the grammar of keys, for example because it ends with a slash
+     * @throws InvalidKeyException if the name of the lock breaks the grammar of keys, for example because it ends with
+     *     a slash
      */
     @Override
     public Lock obtain(Object lockKey) {

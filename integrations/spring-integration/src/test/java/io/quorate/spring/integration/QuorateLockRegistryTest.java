@@ -17,7 +17,10 @@ import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.Test;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 
-/** Tests the cases that Spring Integration tests for its own registries. These tests run on the oldest supported version, too. */
+/**
+ * Tests the cases that Spring Integration tests for its own registries. These tests run on the oldest supported
+ * version, too.
+ */
 @QuorateTest(sessionTimeoutMillis = 60_000)
 @SuppressWarnings("LockNotBeforeTry") // If a test fails, its locks end with the client.
 final class QuorateLockRegistryTest {

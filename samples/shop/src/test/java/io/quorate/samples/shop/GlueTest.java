@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /**
- * Counts the lines of the shop that are there for Quorate: those that name one of its types or a variable with such a type, and those that declare a bean. Imports
- * do not count.
+ * Counts the lines of the shop that are there for Quorate: those that name one of its types or a variable with such a
+ * type, and those that declare a bean. Imports do not count.
  */
 final class GlueTest {
 

@@ -13,8 +13,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Issues invoices, numbered without a gap and none of them twice, at a steady pace: one instance of the application does it, and
- * another one takes over when that dies, hangs or is cut off.
+ * Issues invoices, numbered without a gap and none of them twice, at a steady pace: one instance of the application
+ * does it, and another one takes over when that dies, hangs or is cut off.
  */
 public final class InvoiceJob implements AutoCloseable {
 
@@ -59,7 +59,10 @@ public final class InvoiceJob implements AutoCloseable {
         }
     }
 
-    /** The guard refuses the commit of an instance that leads no more, whatever it believes; the revision, a repeated one. */
+    /**
+     * The guard refuses the commit of an instance that leads no more, whatever it believes; the revision, a repeated
+     * one.
+     */
     private void issueNext(Leadership leadership) throws InterruptedException {
         Optional<Entry> last = quorate.get(LAST);
         long next = last.map(InvoiceJob::number).orElse(0L) + 1;

@@ -5,8 +5,8 @@ import io.quorate.leader.LeaderLatch;
 import java.time.Duration;
 
 /**
- * Sends a reminder every ten seconds, from one instance of the application: the one that leads. It has no thread: time comes from a {@link Timer},
- * which is a scheduled executor in production and the clock of a test.
+ * Sends a reminder every ten seconds, from one instance of the application: the one that leads. It has no thread: time
+ * comes from a {@link Timer}, which is a scheduled executor in production and the clock of a test.
  */
 public final class ReminderJob implements AutoCloseable {
 

@@ -187,7 +187,10 @@ public abstract class ArchitectureContract {
                 .isEmpty();
     }
 
-    /** Returns a main class of the module under test. The default is the test itself, whose module has its classes beside it. */
+    /**
+     * Returns a main class of the module under test. The default is the test itself, whose module has its classes
+     * beside it.
+     */
     protected Class<?> mainClass() {
         return getClass();
     }

@@ -94,7 +94,9 @@ public final class ArchitectureRules {
                         + " use the JDK, or write a decision down before the build file changes");
     }
 
-    /** Returns the rule that classes of a package know keys, commits and exceptions, but neither recipes nor the client. */
+    /**
+     * Returns the rule that classes of a package know keys, commits and exceptions, but neither recipes nor the client.
+     */
     public static ArchRule backendsKnowNoRecipe(String thePackage) {
         return noClasses()
                 .that()

@@ -33,8 +33,8 @@ import org.junit.jupiter.api.Test;
 /**
  * Contract of barriers, for every backend.
  *
- * <p>A backend's test module extends this class and supplies a fixture. Tests with blocking calls are skipped on a backend in
- * virtual time, where no thread could let time pass meanwhile.
+ * <p>A backend's test module extends this class and supplies a fixture. Tests with blocking calls are skipped on a
+ * backend in virtual time, where no thread could let time pass meanwhile.
  */
 public abstract class BarrierContract extends RecipeContract {
 
@@ -197,7 +197,9 @@ public abstract class BarrierContract extends RecipeContract {
         await(client.barrier(NAME, 1).enterAsync(Duration.ofSeconds(Long.MAX_VALUE)));
     }
 
-    /** The commit that opens this round is the largest one. The same one closes it, so that the parties need not leave. */
+    /**
+     * The commit that opens this round is the largest one. The same one closes it, so that the parties need not leave.
+     */
     @Test
     void hundredPartiesEnter() {
         assumeRealTime();

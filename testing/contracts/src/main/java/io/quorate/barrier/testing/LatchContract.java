@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 /**
  * Contract of latches, for every backend.
  *
- * <p>A backend's test module extends this class and supplies a fixture. Tests with blocking calls are skipped on a backend in
- * virtual time, where no thread could let time pass meanwhile.
+ * <p>A backend's test module extends this class and supplies a fixture. Tests with blocking calls are skipped on a
+ * backend in virtual time, where no thread could let time pass meanwhile.
  */
 public abstract class LatchContract extends RecipeContract {
 

@@ -29,10 +29,11 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 /**
- * Contract of shared circuit breakers, for every backend. This class checks the state that the instances share. Its superclass checks the calls of
- * one instance.
+ * Contract of shared circuit breakers, for every backend. This class checks the state that the instances share. Its
+ * superclass checks the calls of one instance.
  *
- * <p>A backend's test module extends this class and supplies a fixture. Tests in which time passes inside a call need virtual time.
+ * <p>A backend's test module extends this class and supplies a fixture. Tests in which time passes inside a call need
+ * virtual time.
  */
 public abstract class CircuitBreakerContract extends BreakerCallContract {
 

@@ -1,5 +1,4 @@
 package io.quorate.breaker.testing;
-import io.quorate.breaker.BreakerEvent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,6 +10,7 @@ import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.Quorate;
 import io.quorate.QuorateException.Outcome;
+import io.quorate.breaker.BreakerEvent;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.GuardedBackend;
 import io.quorate.breaker.GuardedBackendOptions;
@@ -36,11 +36,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Contract of guarded backends, for every backend: the guard judges by real figures and replies, stops new work, lets work pass that
- * other clients depend on, and closes by itself.
+ * Contract of guarded backends, for every backend: the guard judges by real figures and replies, stops new work, lets
+ * work pass that other clients depend on, and closes by itself.
  *
- * <p>A backend's test module extends this class and supplies a fixture. That an open guard is open and a closed one transparent in every
- * detail is tested on the model.
+ * <p>A backend's test module extends this class and supplies a fixture. That an open guard is open and a closed one
+ * transparent in every detail is tested on the model.
  */
 public abstract class GuardedBackendContract extends RecipeContract {
 
@@ -239,7 +239,9 @@ public abstract class GuardedBackendContract extends RecipeContract {
         guarded.eventually(() -> isClosed(guard), "the guard is closed");
     }
 
-    /** Waits until operations pass. On a busy machine an election may open the guard at any time, and close it again. */
+    /**
+     * Waits until operations pass. On a busy machine an election may open the guard at any time, and close it again.
+     */
     private void awaitAnswer(Session session) {
         AtomicBoolean answered = new AtomicBoolean();
         guarded.eventually(

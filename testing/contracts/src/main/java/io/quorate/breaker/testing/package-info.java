@@ -1,6 +1,4 @@
-/**
- * The contract of circuit breakers: for those who write a backend, to see the recipe work on it.
- */
+/** The contract of circuit breakers: for those who write a backend, to see the recipe work on it. */
 @NullMarked
 package io.quorate.breaker.testing;
 

@@ -37,7 +37,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Contract of configurations, for every backend. This class checks watchers. Its superclasses check publishers, files and faults.
+ * Contract of configurations, for every backend. This class checks watchers. Its superclasses check publishers, files
+ * and faults.
  *
  * <p>A backend's test module extends this class and supplies a fixture. Tests with blocking calls need real time.
  */

@@ -18,7 +18,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
-/** Contract of watchers under faults: sessions expire, connections break, and leaders die. Part of {@link ConfigContract}. */
+/**
+ * Contract of watchers under faults: sessions expire, connections break, and leaders die. Part of
+ * {@link ConfigContract}.
+ */
 abstract class ConfigFaultContract extends ConfigFileContract {
 
     @Test

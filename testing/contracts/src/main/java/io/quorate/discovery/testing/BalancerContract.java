@@ -304,7 +304,10 @@ abstract class BalancerContract extends RecipeContract {
         return session;
     }
 
-    /** Returns what the entry of an instance contains. Callers of this release and of later ones must be able to read it. */
+    /**
+     * Returns what the entry of an instance contains. Callers of this release and of later ones must be able to read
+     * it.
+     */
     static String entry(int port) {
         return "crashing\nquorate service instance 1\nhost=10.0.0.7\nport=" + port + "\nweight=100\ndraining=false\n";
     }

@@ -216,7 +216,9 @@ public abstract class DiscoveryContract extends DeploymentContract {
         Quorate caller = openLazily("caller");
         ServiceBalancer payments = caller.watchService(NAME, options);
         ServiceBalancer other = caller.watchService("shop/refunds", options);
-        assertThatThrownBy(other::pick).isInstanceOf(NoInstanceException.class).hasMessageContaining("has read nothing yet");
+        assertThatThrownBy(other::pick)
+                .isInstanceOf(NoInstanceException.class)
+                .hasMessageContaining("has read nothing yet");
         listed(payments, 17);
 
         assertThat(payments.current().origin()).isEqualTo(ServiceSnapshot.Origin.LAST_GOOD_FILE);

@@ -15,7 +15,9 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
-/** Contract of leader watchers, for every backend. A backend's test module extends this class and supplies a fixture. */
+/**
+ * Contract of leader watchers, for every backend. A backend's test module extends this class and supplies a fixture.
+ */
 public abstract class LeaderWatcherContract extends RecipeContract {
 
     private static final String NAME = "billing/invoices";

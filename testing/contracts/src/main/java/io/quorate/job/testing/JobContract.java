@@ -98,8 +98,8 @@ public abstract class JobContract extends RecipeContract {
     }
 
     /**
-     * Sets the clock that most instances share, and touches the entry of the job: then they look at their clocks at once, and not up to a
-     * second later.
+     * Sets the clock that most instances share, and touches the entry of the job: then they look at their clocks at
+     * once, and not up to a second later.
      */
     void setClocks(Instant now) {
         clock.set(now);

@@ -33,7 +33,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Contract of scheduled jobs, for every backend.
  *
- * <p>A backend's test module extends this class and supplies a fixture. The wall clocks are the test's, so no test waits for a due time.
+ * <p>A backend's test module extends this class and supplies a fixture. The wall clocks are the test's, so no test
+ * waits for a due time.
  */
 public abstract class ScheduledJobContract extends JobContract {
 

@@ -31,8 +31,8 @@ import org.junit.jupiter.api.Test;
 /**
  * Contract of leader elections, for every backend.
  *
- * <p>A backend's test module extends this class and supplies a fixture. Tests with bodies that block are skipped on a backend in virtual
- * time, where nobody could let time pass meanwhile.
+ * <p>A backend's test module extends this class and supplies a fixture. Tests with bodies that block are skipped on a
+ * backend in virtual time, where nobody could let time pass meanwhile.
  */
 public abstract class LeaderElectionContract extends LeadershipContract {
 

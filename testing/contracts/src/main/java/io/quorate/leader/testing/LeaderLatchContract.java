@@ -1,5 +1,4 @@
 package io.quorate.leader.testing;
-import io.quorate.SessionClosedException;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,6 +9,7 @@ import io.quorate.CommitFailedException;
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.Quorate;
+import io.quorate.SessionClosedException;
 import io.quorate.TimeoutExceededException;
 import io.quorate.leader.Candidate;
 import io.quorate.leader.LeaderLatch;
@@ -39,8 +39,8 @@ import org.junit.jupiter.api.Test;
 /**
  * Contract of leader latches, for every backend.
  *
- * <p>A backend's test module extends this class and supplies a fixture. Tests with blocking calls are skipped on a backend in virtual
- * time, where nobody could let time pass meanwhile.
+ * <p>A backend's test module extends this class and supplies a fixture. Tests with blocking calls are skipped on a
+ * backend in virtual time, where nobody could let time pass meanwhile.
  */
 public abstract class LeaderLatchContract extends LeadershipContract {
 

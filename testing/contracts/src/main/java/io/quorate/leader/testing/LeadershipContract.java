@@ -9,7 +9,10 @@ import io.quorate.lease.Contender;
 import io.quorate.testing.RecipeContract;
 import java.util.List;
 
-/** Base of the contracts of latch and election: opens clients on a fixture, and checks that nothing of them remains in the end. */
+/**
+ * Base of the contracts of latch and election: opens clients on a fixture, and checks that nothing of them remains in
+ * the end.
+ */
 public abstract class LeadershipContract extends RecipeContract {
 
     static final String NAME = "billing/invoices";

@@ -7,7 +7,10 @@ import io.quorate.lease.Lease.LossCause;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Records what the callbacks of a candidate and of its terms receive, and checks that terms alternate with their ends and rise. */
+/**
+ * Records what the callbacks of a candidate and of its terms receive, and checks that terms alternate with their ends
+ * and rise.
+ */
 public final class TermRecorder {
 
     private final List<String> log = new CopyOnWriteArrayList<>();

@@ -1,6 +1,6 @@
 /**
- * The contracts of {@link io.quorate.leader.LeaderLatch} and {@link io.quorate.leader.LeaderElection}, as tests that every
- * backend runs.
+ * The contracts of {@link io.quorate.leader.LeaderLatch} and {@link io.quorate.leader.LeaderElection}, as tests that
+ * every backend runs.
  */
 @NullMarked
 package io.quorate.leader.testing;

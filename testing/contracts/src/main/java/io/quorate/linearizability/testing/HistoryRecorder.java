@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A log of operations as their clients see them, written while a test runs.
  *
- * <p>A client announces an operation with {@link #call} immediately before it calls, and settles the returned {@link
- * Invocation} immediately after it learns the outcome. The two clock readings must enclose the whole
- * operation: a reading taken too late or too early makes a correct object look wrong.
+ * <p>A client announces an operation with {@link #call} immediately before it calls, and settles the returned
+ * {@link Invocation} immediately after it learns the outcome. The two clock readings must enclose the whole operation:
+ * a reading taken too late or too early makes a correct object look wrong.
  *
  * <p>Thread-safe and free of locks. All times come from the one source given at construction.
  *

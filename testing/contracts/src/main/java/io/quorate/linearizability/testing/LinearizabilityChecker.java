@@ -8,8 +8,8 @@ import java.util.List;
  * between its call and its return?
  *
  * <p>Operations of unknown outcome may take effect at any time after their calls, or never. Operations that failed for
- * sure are left out, and so are reads of unknown outcome. Independent objects are checked apart, see {@link
- * Model#partition}.
+ * sure are left out, and so are reads of unknown outcome. Independent objects are checked apart, see
+ * {@link Model#partition}.
  *
  * <p>The problem is NP-complete. In practice the effort follows from the number of operations that overlap on one
  * object: some two hundred operations with up to eight at a time and a few unknown ones take milliseconds. A step limit

@@ -17,9 +17,7 @@ public record Operation<I, O>(int client, long callTime, long returnTime, I inpu
     /** The return time of an operation whose outcome is unknown: later than every time. */
     public static final long NEVER = Long.MAX_VALUE;
 
-    /**
-     * @throws IllegalArgumentException if the interval ends before it begins, or its end contradicts the outcome
-     */
+    /** @throws IllegalArgumentException if the interval ends before it begins, or its end contradicts the outcome */
     public Operation {
         if (returnTime < callTime) {
             throw new IllegalArgumentException("An operation cannot return at " + returnTime + " when it was called at "

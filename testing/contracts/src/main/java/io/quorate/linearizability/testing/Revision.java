@@ -29,8 +29,8 @@ record Revision(long low, long high, int id) {
      * The unknown number of the write that comes after this one.
      *
      * <p>After a known number the bound is the next number. After an unknown one it stays: if it rose with each lost
-     * write, the states of a search over lost writes would have no end. The order of ids keeps what the bound
-     * loses, for every entry that still exists.
+     * write, the states of a search over lost writes would have no end. The order of ids keeps what the bound loses,
+     * for every entry that still exists.
      */
     Revision unknownSuccessor(int id) {
         return new Revision(isKnown() ? low + 1 : low, Long.MAX_VALUE, id);

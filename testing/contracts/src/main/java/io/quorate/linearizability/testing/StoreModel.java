@@ -32,9 +32,7 @@ final class StoreModel implements Model<StoreState, Input, Output> {
 
     private final boolean partitioned;
 
-    /**
-     * @param partitioned whether each key is an object of its own
-     */
+    /** @param partitioned whether each key is an object of its own */
     StoreModel(boolean partitioned) {
         this.partitioned = partitioned;
     }

@@ -70,8 +70,8 @@ public final class VersionedStore {
     }
 
     /**
-     * Applies all operations if every guard holds and every operation is possible, or nothing; answered by {@link
-     * Committed} or {@link Refused}.
+     * Applies all operations if every guard holds and every operation is possible, or nothing; answered by
+     * {@link Committed} or {@link Refused}.
      */
     public record Commit(List<Guard> guards, List<Op> ops) implements Input {
         /** Copies the lists. */

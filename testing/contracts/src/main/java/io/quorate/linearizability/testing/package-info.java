@@ -6,8 +6,9 @@
  *
  * <ul>
  *   <li>a {@link io.quorate.linearizability.testing.HistoryRecorder} writes down calls, returns and outcomes,
- *   <li>a {@link io.quorate.linearizability.testing.Model} says what the object may do; {@link
- *       io.quorate.linearizability.testing.VersionedStore}, {@link io.quorate.linearizability.testing.FencedMutex} and
+ *   <li>a {@link io.quorate.linearizability.testing.Model} says what the object may do;
+ *       {@link io.quorate.linearizability.testing.VersionedStore},
+ *       {@link io.quorate.linearizability.testing.FencedMutex} and
  *       {@link io.quorate.linearizability.testing.SequenceCounter} are ready, and a model of one's own takes a few
  *       lines,
  *   <li>a {@link io.quorate.linearizability.testing.LinearizabilityChecker} decides, and explains a refusal.

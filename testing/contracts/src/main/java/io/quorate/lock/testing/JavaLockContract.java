@@ -18,7 +18,10 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.Test;
 
-/** Contract of a distributed lock as a {@link Lock} of the Java library. Part of {@link LockContract}, and skipped in virtual time. */
+/**
+ * Contract of a distributed lock as a {@link Lock} of the Java library. Part of {@link LockContract}, and skipped in
+ * virtual time.
+ */
 @SuppressWarnings("LockNotBeforeTry") // The tests are about the calls themselves.
 abstract class JavaLockContract extends OneLockWorld {
 
@@ -103,7 +106,10 @@ abstract class JavaLockContract extends OneLockWorld {
         }
     }
 
-    /** Returns what a call returns or throws, whether the thread is interrupted afterwards, and how often it holds the lock. */
+    /**
+     * Returns what a call returns or throws, whether the thread is interrupted afterwards, and how often it holds the
+     * lock.
+     */
     private static String outcome(Lock lock, Call call, int holds, boolean interrupted) {
         for (int i = 0; i < holds; i++) {
             lock.lock();

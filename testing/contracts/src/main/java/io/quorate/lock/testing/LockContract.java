@@ -27,8 +27,8 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /**
- * Contract of distributed locks, for every backend. This class checks grants, their order and the remaining entries. Its superclasses check
- * faults and blocking calls.
+ * Contract of distributed locks, for every backend. This class checks grants, their order and the remaining entries.
+ * Its superclasses check faults and blocking calls.
  *
  * <p>A backend's test module extends this class and supplies a fixture.
  */

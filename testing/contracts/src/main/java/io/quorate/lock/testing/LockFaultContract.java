@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Contract of locks under faults: sessions expire, connections break, replies are lost, leaders die, and operators delete entries.
- * Part of {@link LockContract}.
+ * Contract of locks under faults: sessions expire, connections break, replies are lost, leaders die, and operators
+ * delete entries. Part of {@link LockContract}.
  */
 abstract class LockFaultContract extends BlockingLockContract {
 
@@ -103,7 +103,10 @@ abstract class LockFaultContract extends BlockingLockContract {
         assertThat(await(waiting).isHeld()).isTrue();
     }
 
-    /** In which order is not promised: a backend may tell each of them of its ticket's end before it tells of the session's. */
+    /**
+     * In which order is not promised: a backend may tell each of them of its ticket's end before it tells of the
+     * session's.
+     */
     @Test
     void waitersOfOneClientAllGetTheirTurnAfterTheirSessionExpired() {
         fixture().require(Fault.EXPIRE);

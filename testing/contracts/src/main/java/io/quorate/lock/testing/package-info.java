@@ -1,6 +1,4 @@
-/**
- * The contract of {@link io.quorate.lock.DistributedLock}, as tests that every backend runs.
- */
+/** The contract of {@link io.quorate.lock.DistributedLock}, as tests that every backend runs. */
 @NullMarked
 package io.quorate.lock.testing;
 

@@ -55,7 +55,10 @@ public final class FailedTests {
         return this;
     }
 
-    /** Returns the names of the tests that failed, by the name of what they were run as part of; none for a part that passed. */
+    /**
+     * Returns the names of the tests that failed, by the name of what they were run as part of; none for a part that
+     * passed.
+     */
     public Map<String, Set<String>> byPart() {
         return Collections.unmodifiableMap(failed);
     }
@@ -83,7 +86,10 @@ public final class FailedTests {
             started.put(test.getUniqueId(), test);
         }
 
-        /** Returns the name of the test class, or of its invocation. A test with several invocations is not a part of its own. */
+        /**
+         * Returns the name of the test class, or of its invocation. A test with several invocations is not a part of
+         * its own.
+         */
         private String partOf(TestIdentifier test) {
             TestIdentifier part = test;
             while (part.getSource().filter(MethodSource.class::isInstance).isPresent()) {

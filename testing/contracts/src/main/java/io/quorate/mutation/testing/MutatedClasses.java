@@ -31,7 +31,9 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Loads this library and its tests again, with some classes compiled from changed sources. Everything else is shared. */
+/**
+ * Loads this library and its tests again, with some classes compiled from changed sources. Everything else is shared.
+ */
 public final class MutatedClasses extends ClassLoader {
 
     /** The changed classes, by their names. */

@@ -7,7 +7,10 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Counts the planted mistakes that some check notices, and prints a line for each. The script {@code .ci/planted} reads what this prints. */
+/**
+ * Counts the planted mistakes that some check notices, and prints a line for each. The script {@code .ci/planted} reads
+ * what this prints.
+ */
 public final class PlantedMistakes {
 
     /** Each commit plants one of so many parts of the mistakes. */
@@ -17,8 +20,9 @@ public final class PlantedMistakes {
     private int planted;
 
     /**
-     * Returns the mistakes that this run plants: a sixth of them, but at least one. {@link Seeds#first()} chooses them, so that the gates of some
-     * commits in a row plant nearly all. The environment variable {@code QUORATE_PLANTED=all} selects all of them, as {@code .ci/planted} does.
+     * Returns the mistakes that this run plants: a sixth of them, but at least one. {@link Seeds#first()} chooses them,
+     * so that the gates of some commits in a row plant nearly all. The environment variable {@code QUORATE_PLANTED=all}
+     * selects all of them, as {@code .ci/planted} does.
      */
     public static <T> List<T> ofThisRun(List<T> mistakes) {
         if ("all".equals(System.getenv("QUORATE_PLANTED"))) {
@@ -33,8 +37,8 @@ public final class PlantedMistakes {
     }
 
     /**
-     * Does the same for mistakes in sources, and checks that each of them, also those that wait for another commit, can be planted in the
-     * sources as they are.
+     * Does the same for mistakes in sources, and checks that each of them, also those that wait for another commit, can
+     * be planted in the sources as they are.
      *
      * @param mutations returns the changes that make a mistake
      */

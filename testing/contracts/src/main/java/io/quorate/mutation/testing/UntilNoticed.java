@@ -8,8 +8,8 @@ import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.opentest4j.TestAbortedException;
 
 /**
- * Skips the rest of a suite once one of its tests has failed: that is enough to notice a planted mistake. If a suite runs once for each mistake,
- * this applies to each of these runs.
+ * Skips the rest of a suite once one of its tests has failed: that is enough to notice a planted mistake. If a suite
+ * runs once for each mistake, this applies to each of these runs.
  */
 public final class UntilNoticed implements ExecutionCondition, AfterEachCallback {
 

@@ -22,7 +22,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Contract of task queues whose consumers come and go, for every backend: order, shutdown, and the entries that remain. */
+/**
+ * Contract of task queues whose consumers come and go, for every backend: order, shutdown, and the entries that remain.
+ */
 public abstract class TaskDeliveryContract extends RecipeContract {
 
     private static final String NAME = "shop/orders";

@@ -43,8 +43,8 @@ import org.junit.jupiter.api.Test;
 /**
  * Contract of task queues, for every backend.
  *
- * <p>A backend's test module extends this class and supplies a fixture. Tests with blocking calls are skipped on a backend in
- * virtual time, where no thread could let time pass meanwhile.
+ * <p>A backend's test module extends this class and supplies a fixture. Tests with blocking calls are skipped on a
+ * backend in virtual time, where no thread could let time pass meanwhile.
  */
 public abstract class TaskQueueContract extends RecipeContract {
 
@@ -428,7 +428,10 @@ public abstract class TaskQueueContract extends RecipeContract {
         return CompletableFuture.failedFuture(new OutcomeUnknownException("the reply was lost", null));
     }
 
-    /** Returns the failure of a commit because the ticket of the only consumer was deleted, which is the latest entry of the queue. */
+    /**
+     * Returns the failure of a commit because the ticket of the only consumer was deleted, which is the latest entry of
+     * the queue.
+     */
     private static CompletableFuture<?> placeIsGone(Session session) {
         return session.list(ROOT.child("tasks").child("open"), Listing.Content.KEYS, Read.LATEST)
                 .thenCompose(listing -> CompletableFuture.failedFuture(CommitFailedException.guardFailed(

@@ -1,5 +1,4 @@
 package io.quorate.recipes.testing;
-import io.quorate.spi.SessionEvent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -25,10 +24,11 @@ import io.quorate.leader.LeaderElectionOptions;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.leader.Leadership;
 import io.quorate.leader.testing.TermRecorder;
-import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.Acquirable;
+import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.LockLease;
 import io.quorate.queue.TaskQueue;
+import io.quorate.spi.SessionEvent;
 import io.quorate.spi.testing.Fault;
 import io.quorate.spi.testing.UserFailure;
 import io.quorate.testing.RecipeContract;
@@ -45,8 +45,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Contract of all recipes if the user's executor refuses tasks with any exception: a grant that cannot be delivered is given back, and all other
- * callbacks are delayed, not lost.
+ * Contract of all recipes if the user's executor refuses tasks with any exception: a grant that cannot be delivered is
+ * given back, and all other callbacks are delayed, not lost.
  */
 public abstract class CallbackExecutorContract extends RecipeContract {
 

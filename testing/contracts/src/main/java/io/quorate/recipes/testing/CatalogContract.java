@@ -24,8 +24,8 @@ import io.quorate.job.JobOptions;
 import io.quorate.job.JobSnapshot;
 import io.quorate.job.Schedule;
 import io.quorate.lease.Contender;
-import io.quorate.lease.QueueView;
 import io.quorate.lease.LockLease;
+import io.quorate.lease.QueueView;
 import io.quorate.shard.Shard;
 import io.quorate.shard.ShardMap;
 import io.quorate.shard.ShardOptions;
@@ -248,7 +248,9 @@ public abstract class CatalogContract extends RecipeContract {
         assertThat(catalog.names(Kind.LOCK)).isEmpty();
     }
 
-    /** Serves a shard until it is to stop. A body that ends at once would give the shard back, and get it again later. */
+    /**
+     * Serves a shard until it is to stop. A body that ends at once would give the shard back, and get it again later.
+     */
     private static CompletableFuture<Void> serve(Shard shard) {
         CompletableFuture<Void> ended = new CompletableFuture<>();
         shard.onStop(() -> ended.complete(null));

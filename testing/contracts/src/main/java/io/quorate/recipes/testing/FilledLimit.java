@@ -13,7 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
 
-/** The limits that a backend really has. The test uses a resource until the backend refuses, so it should configure them small. */
+/**
+ * The limits that a backend really has. The test uses a resource until the backend refuses, so it should configure them
+ * small.
+ */
 public enum FilledLimit implements Limit {
     /** The watches of the client's session, or of its process. */
     WATCHES {
@@ -62,7 +65,10 @@ public enum FilledLimit implements Limit {
 
     private record Shape(Key parent, int valueBytes) {}
 
-    /** Creates entries of each shape until the backend refuses. The smallest shape comes last, and leaves no room for anything. */
+    /**
+     * Creates entries of each shape until the backend refuses. The smallest shape comes last, and leaves no room for
+     * anything.
+     */
     private static Subscription fill(BackendFixture fixture, Quorate client, boolean owned, List<Shape> shapes) {
         Session session = fixture.await(client.session());
         List<Key> keys = new ArrayList<>();

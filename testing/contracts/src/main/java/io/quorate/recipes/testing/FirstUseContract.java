@@ -12,8 +12,8 @@ import io.quorate.leader.LeaderElection;
 import io.quorate.leader.LeaderElectionOptions;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.lease.Acquirable;
-import io.quorate.lock.DistributedSemaphore;
 import io.quorate.lease.LockLease;
+import io.quorate.lock.DistributedSemaphore;
 import io.quorate.lock.SemaphoreOptions;
 import io.quorate.spi.Ticket;
 import io.quorate.testing.RecipeContract;
@@ -31,7 +31,10 @@ import java.util.function.IntFunction;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Contract of all recipes if several clients use a name for the first time at once. Each test repeats this with new names. */
+/**
+ * Contract of all recipes if several clients use a name for the first time at once. Each test repeats this with new
+ * names.
+ */
 public abstract class FirstUseContract extends RecipeContract {
 
     private static final int CLIENTS = 4;

@@ -10,7 +10,10 @@ import java.util.Random;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** A user's executor that refuses tasks: all of them, or some at random. At random it may also take a task and throw all the same. */
+/**
+ * A user's executor that refuses tasks: all of them, or some at random. At random it may also take a task and throw all
+ * the same.
+ */
 class HostileExecutor implements Executor {
 
     private static final List<UserFailure> FAILURES = List.of(UserFailure.values());
@@ -26,9 +29,14 @@ class HostileExecutor implements Executor {
         this.random = new Random(seed);
     }
 
-    /** Returns one that runs the tasks that it takes on an executor. If that decides what time it is, this one does so as well. */
+    /**
+     * Returns one that runs the tasks that it takes on an executor. If that decides what time it is, this one does so
+     * as well.
+     */
     static HostileExecutor on(Executor executor, long seed) {
-        return executor instanceof EventLoop eventLoop ? new HostileEventLoop(eventLoop, seed) : new HostileExecutor(executor, seed);
+        return executor instanceof EventLoop eventLoop
+                ? new HostileEventLoop(eventLoop, seed)
+                : new HostileExecutor(executor, seed);
     }
 
     /** Refuses every task from now on. */

@@ -26,7 +26,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Gives a backend in virtual time a limit of the real ones: it admits some more requests of one kind, and then refuses them as those do. */
+/**
+ * Gives a backend in virtual time a limit of the real ones: it admits some more requests of one kind, and then refuses
+ * them as those do.
+ */
 public final class ImposedLimit implements Limit {
 
     /** The requests that are refused. */

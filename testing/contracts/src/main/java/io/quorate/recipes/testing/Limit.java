@@ -5,7 +5,10 @@ import io.quorate.Subscription;
 import io.quorate.spi.Backend;
 import io.quorate.spi.testing.BackendFixture;
 
-/** A limit of a backend that the {@link RefusalContract} can reach and leave again. Each test has its own, and uses it on one thread. */
+/**
+ * A limit of a backend that the {@link RefusalContract} can reach and leave again. Each test has its own, and uses it
+ * on one thread.
+ */
 public interface Limit {
 
     /** Returns the backend of the client that meets the limit. */
@@ -13,7 +16,9 @@ public interface Limit {
         return fixture.backend();
     }
 
-    /** Returns the largest room that is worth a test. Each amount of room lets another step of a recipe meet the limit. */
+    /**
+     * Returns the largest room that is worth a test. Each amount of room lets another step of a recipe meet the limit.
+     */
     default int largestRoom() {
         return 0;
     }

@@ -21,8 +21,8 @@ import io.quorate.leader.LeaderElection;
 import io.quorate.leader.LeaderElectionOptions;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.lease.Acquirable;
-import io.quorate.lock.DistributedSemaphore;
 import io.quorate.lease.LockLease;
+import io.quorate.lock.DistributedSemaphore;
 import io.quorate.lock.SemaphoreOptions;
 import io.quorate.shard.ShardOptions;
 import io.quorate.shard.ShardOwner;
@@ -57,7 +57,10 @@ record RecipeUse(String label, Promise promise, Rival rival, Call call) {
     enum Promise {
         /** No further one. */
         NONE,
-        /** It ends once the rival has given way, although the limit is still reached. Its ticket would keep all others waiting. */
+        /**
+         * It ends once the rival has given way, although the limit is still reached. Its ticket would keep all others
+         * waiting.
+         */
         ENDS_AT_THE_LIMIT,
         /** It has stored nothing if it fails. */
         ALL_OR_NOTHING

@@ -26,10 +26,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Contract of all recipes at one limit of a backend: a call fails with a clear error or succeeds later, and leaves nothing behind.
+ * Contract of all recipes at one limit of a backend: a call fails with a clear error or succeeds later, and leaves
+ * nothing behind.
  *
- * <p>A backend's test module runs this class once for each of its limits. In virtual time each recipe meets the limit alone, with each amount of
- * room. In real time all recipes meet it together.
+ * <p>A backend's test module runs this class once for each of its limits. In virtual time each recipe meets the limit
+ * alone, with each amount of room. In real time all recipes meet it together.
  */
 public abstract class RefusalContract extends RecipeContract {
 
@@ -268,7 +269,10 @@ public abstract class RefusalContract extends RecipeContract {
         return label + "-" + ++names + "x";
     }
 
-    /** Gives the recipes time to meet the limit. In real time that is some round trips, which the event loop of the rival times. */
+    /**
+     * Gives the recipes time to meet the limit. In real time that is some round trips, which the event loop of the
+     * rival times.
+     */
     private void letRecipesTry() {
         CompletableFuture<Boolean> over = new CompletableFuture<>();
         session(rival).eventLoop().schedule(() -> over.complete(true), Duration.ofMillis(isVirtual() ? 3_000 : 50));

@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * The bodies of all instances of a service, and what they may not do: serve a shard while another instance still owns it, and get
- * a token that is not greater than those before. Safe for use by many threads.
+ * The bodies of all instances of a service, and what they may not do: serve a shard while another instance still owns
+ * it, and get a token that is not greater than those before. Safe for use by many threads.
  */
 public final class ServiceLog {
 
@@ -104,8 +104,8 @@ public final class ServiceLog {
     }
 
     /**
-     * Called before a test ends the session of an instance without waiting for its timeout. The instance then still believes in the shards that it
-     * has just got, and may begin to serve them after their next owner.
+     * Called before a test ends the session of an instance without waiting for its timeout. The instance then still
+     * believes in the shards that it has just got, and may begin to serve them after their next owner.
      */
     public void endsAtOnce(String instance) {
         endedAtOnce = instance;
@@ -125,7 +125,10 @@ public final class ServiceLog {
         all.add(service);
     }
 
-    /** Returns whether a service belongs to the session that was ended at once. The next session of the instance still holds its shards. */
+    /**
+     * Returns whether a service belongs to the session that was ended at once. The next session of the instance still
+     * holds its shards.
+     */
     private boolean hasEndedAtOnce(Service service) {
         return service.instance.equals(endedAtOnce) && !service.shard.isHeld();
     }

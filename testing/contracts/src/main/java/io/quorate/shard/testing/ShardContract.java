@@ -36,8 +36,8 @@ import org.junit.jupiter.api.Test;
 /**
  * The promises of every service with shards, on every backend.
  *
- * <p>A backend's test module extends this class and supplies a fixture. Tests with bodies that block are skipped on a backend in
- * virtual time, where no thread could let time pass meanwhile.
+ * <p>A backend's test module extends this class and supplies a fixture. Tests with bodies that block are skipped on a
+ * backend in virtual time, where no thread could let time pass meanwhile.
  */
 public abstract class ShardContract extends ShardScenario {
 
@@ -372,7 +372,8 @@ public abstract class ShardContract extends ShardScenario {
     }
 
     /**
-     * A plan may be late, wrong, or replaced at any moment: that unbalances the shards, and never gives one of them two owners.
+     * A plan may be late, wrong, or replaced at any moment: that unbalances the shards, and never gives one of them two
+     * owners.
      */
     @Test
     void concurrentPlannersNeverCreateTwoOwners() {

@@ -19,10 +19,10 @@ import org.junit.jupiter.api.BeforeEach;
  * <p>The guarantees, by the numbers that {@link Guarantee} refers to:
  *
  * <ol>
- *   <li>Commits are linearizable, atomic, and durable once acknowledged; failure names the first guard or operation in the
- *       way; revisions mean the same to everybody.
- *   <li>A latest read sees all that was acknowledged to anyone; any read never goes backwards within a session; a session
- *       reads its own writes.
+ *   <li>Commits are linearizable, atomic, and durable once acknowledged; failure names the first guard or operation in
+ *       the way; revisions mean the same to everybody.
+ *   <li>A latest read sees all that was acknowledged to anyone; any read never goes backwards within a session; a
+ *       session reads its own writes.
  *   <li>Operations of one session on one key apply in issue order, and many may be in flight.
  *   <li>Every batch of a watch brings the listener to a true state; no reply overtakes it.
  *   <li>Gaps are closed by the backend, by comparing both revisions.
@@ -36,7 +36,8 @@ import org.junit.jupiter.api.BeforeEach;
  *   <li>Limits are stated, and enforced before anything is sent.
  * </ol>
  *
- * <p>After each test all sessions are closed, and the service and the client must be found to have forgotten everything.
+ * <p>After each test all sessions are closed, and the service and the client must be found to have forgotten
+ * everything.
  */
 public abstract class BackendContract
         implements BackendFixture.Factory,

@@ -20,9 +20,10 @@ import org.junit.jupiter.api.Assumptions;
 /**
  * Connects a backend to the {@link BackendContract}: starts a service, opens clients, waits, and causes faults.
  *
- * <p>A fixture serves one test. The service behind it may be shared, but what lies below {@link #namespace()} belongs to
- * this fixture alone and is empty at first. Of the fault verbs a fixture implements those that it lists in {@link #faults()};
- * tests that need another one are reported as skipped, with the name of what is missing. A fixture is used by one thread.
+ * <p>A fixture serves one test. The service behind it may be shared, but what lies below {@link #namespace()} belongs
+ * to this fixture alone and is empty at first. Of the fault verbs a fixture implements those that it lists in
+ * {@link #faults()}; tests that need another one are reported as skipped, with the name of what is missing. A fixture
+ * is used by one thread.
  */
 public interface BackendFixture extends AutoCloseable {
 
@@ -51,15 +52,19 @@ public interface BackendFixture extends AutoCloseable {
     Duration sessionTimeout();
 
     /**
-     * Returns the longest time for which one confirmed write may prove that a session lives, counted from the sending of the
-     * write. The default is the formula of {@link Session#provenUntilNanos()}; a backend whose confirmations prove less says so.
+     * Returns the longest time for which one confirmed write may prove that a session lives, counted from the sending
+     * of the write. The default is the formula of {@link Session#provenUntilNanos()}; a backend whose confirmations
+     * prove less says so.
      */
     default Duration longestProof() {
         Duration timeout = sessionTimeout();
         return timeout.minus(timeout.dividedBy(500)).minus(proofMargin());
     }
 
-    /** Returns how many of 30 synced reads may miss the newest write. Only a service with a known weakness returns more than 0. */
+    /**
+     * Returns how many of 30 synced reads may miss the newest write. Only a service with a known weakness returns more
+     * than 0.
+     */
     default int lateSyncedReads() {
         return 0;
     }
@@ -91,7 +96,10 @@ public interface BackendFixture extends AutoCloseable {
      */
     <T extends @Nullable Object> T await(CompletableFuture<T> future);
 
-    /** Returns the result of opening a session or a client of a service that runs. On a busy machine, this may take several attempts. */
+    /**
+     * Returns the result of opening a session or a client of a service that runs. On a busy machine, this may take
+     * several attempts.
+     */
     default <T> T opened(Supplier<CompletableFuture<T>> opening) {
         for (int attempt = 1; ; attempt++) {
             try {
@@ -112,8 +120,8 @@ public interface BackendFixture extends AutoCloseable {
     void eventually(BooleanSupplier condition, String what);
 
     /**
-     * Runs the tasks at the same time and waits for all of them: on threads of their own, or in a virtual world one after
-     * the other in random order.
+     * Runs the tasks at the same time and waits for all of them: on threads of their own, or in a virtual world one
+     * after the other in random order.
      *
      * @throws RuntimeException what the first task threw that threw
      */
@@ -153,7 +161,10 @@ public interface BackendFixture extends AutoCloseable {
         }
     }
 
-    /** Breaks the session's connection, so that both sides notice, and lets no new one come about until {@link #restore}. */
+    /**
+     * Breaks the session's connection, so that both sides notice, and lets no new one come about until
+     * {@link #restore}.
+     */
     default void cut(Session session) {
         throw lacks(Fault.CUT);
     }
@@ -219,7 +230,8 @@ public interface BackendFixture extends AutoCloseable {
     }
 
     /**
-     * Deletes an entry and all below it, whoever owns it, with a tool that knows nothing of sessions, as an operator would.
+     * Deletes an entry and all below it, whoever owns it, with a tool that knows nothing of sessions, as an operator
+     * would.
      *
      * @param key relative to {@link #namespace()}
      */

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.Commit;
 import io.quorate.Subscription;
-import io.quorate.spi.Read;
 import io.quorate.spi.EventLoop;
+import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.Ticket;
@@ -47,8 +47,8 @@ interface EventLoopContract extends ContractWorld {
         List<CompletableFuture<?>> dependents = await(issued);
         dependents.forEach(this::await);
         CompletableFuture<CompletableFuture<?>> closing = new CompletableFuture<>();
-        eventLoop.execute(
-                () -> closing.complete(session.closeAsync().thenRun(() -> noteUnlessOn(eventLoop, "close", elsewhere))));
+        eventLoop.execute(() ->
+                closing.complete(session.closeAsync().thenRun(() -> noteUnlessOn(eventLoop, "close", elsewhere))));
         CompletableFuture<?> end = await(closing);
         await(end);
         assertThat(elsewhere).isEmpty();

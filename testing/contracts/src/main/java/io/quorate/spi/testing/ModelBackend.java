@@ -19,10 +19,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A client of the {@link ModelService}: the backend contract as a program, for tests of recipes and of the contract suite.
+ * A client of the {@link ModelService}: the backend contract as a program, for tests of recipes and of the contract
+ * suite.
  *
- * <p>It is strict: what the interface forbids is refused, also where a real backend might let it pass. It belongs to the
- * thread of its {@link VirtualTime}. Waiting for it means running that world, so {@link #close()} runs it until all
+ * <p>It is strict: what the interface forbids is refused, also where a real backend might let it pass. It belongs to
+ * the thread of its {@link VirtualTime}. Waiting for it means running that world, so {@link #close()} runs it until all
  * sessions have ended, unless it is called from within an event, where it begins the end only.
  *
  * <p>Between sessions of one client there is no difference but the event loop: each has a connection of its own.
@@ -158,7 +159,9 @@ public final class ModelBackend implements Backend {
         OPEN_WAITS_FOR_EVER,
         /** A commit that was cancelled before it was sent is sent all the same. */
         CANCELLED_COMMIT_IS_SENT,
-        /** An operation that somebody else completed is cancelled too late to prevent anything and cleaned up by nobody. */
+        /**
+         * An operation that somebody else completed is cancelled too late to prevent anything and cleaned up by nobody.
+         */
         ONLY_CANCEL_CLEANS_UP,
         /** A prefix is compared by characters. */
         PREFIX_IS_COMPARED_BY_CHARACTERS,

@@ -8,11 +8,11 @@ import java.util.Deque;
 import java.util.function.Consumer;
 
 /**
- * A connection between a client and the model service: two pipes that keep the order of what is put into them and take a
- * random time for each message.
+ * A connection between a client and the model service: two pipes that keep the order of what is put into them and take
+ * a random time for each message.
  *
- * <p>When it breaks, each pipe either loses what is under way or still delivers it, as the kernels at the two ends may. The
- * client learns of the break as the last thing that arrives. A message is a closure that runs at the other end.
+ * <p>When it breaks, each pipe either loses what is under way or still delivers it, as the kernels at the two ends may.
+ * The client learns of the break as the last thing that arrives. A message is a closure that runs at the other end.
  */
 final class ModelConnection {
 
@@ -23,9 +23,7 @@ final class ModelConnection {
     private boolean open = true;
     private boolean hanging;
 
-    /**
-     * @param onBroken runs at the client's end when it learns that the connection is broken
-     */
+    /** @param onBroken runs at the client's end when it learns that the connection is broken */
     ModelConnection(VirtualTime time, Duration maxLatency, Consumer<ModelConnection> onBroken) {
         this.time = time;
         this.toService = new Pipe(maxLatency);

@@ -11,7 +11,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client's connection of one session: it opens the session, renews it, notices silence, and comes back after a loss.
+ * The client's connection of one session: it opens the session, renews it, notices silence, and comes back after a
+ * loss.
  *
  * <p>Messages are passed to the event loop, so a client that pauses handles them late.
  */
@@ -213,7 +214,8 @@ final class ModelLink {
             return;
         }
         long sentNanos = time.nowNanos();
-        ModelConnection over = new ModelConnection(time, service.maxLatency(), broken -> onEventLoop(() -> lost(broken)));
+        ModelConnection over =
+                new ModelConnection(time, service.maxLatency(), broken -> onEventLoop(() -> lost(broken)));
         connection = over;
         if (hanging) {
             over.hang();

@@ -33,10 +33,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The service side of the model backend: one store, its sessions and its watches, in one thread under virtual time.
  *
- * <p>Every message that arrives is handled at once and in full. The state is an immutable value that a commit replaces, so
- * most of the contract holds by construction: what is left is to remember the outcomes of operations until their replies
- * have arrived, to send the difference that a commit makes to those who watch it before the reply to the commit, and to
- * forget sessions that have been silent for their timeout.
+ * <p>Every message that arrives is handled at once and in full. The state is an immutable value that a commit replaces,
+ * so most of the contract holds by construction: what is left is to remember the outcomes of operations until their
+ * replies have arrived, to send the difference that a commit makes to those who watch it before the reply to the
+ * commit, and to forget sessions that have been silent for their timeout.
  *
  * <p>It is as unkind as the contract allows: revisions have gaps, reads with {@link io.quorate.spi.Read#ANY} are stale,
  * the sequence numbers of a new queue may begin just below their overflow.
@@ -166,7 +166,9 @@ public final class ModelService {
         time.after(ELECTION, this::start);
     }
 
-    /** Copies everything that is kept; the returned action stops the service, puts the copy back, and starts it again. */
+    /**
+     * Copies everything that is kept; the returned action stops the service, puts the copy back, and starts it again.
+     */
     public Runnable backUp() {
         ModelState saved = state();
         Map<SessionId, SessionRecord> savedSessions = new LinkedHashMap<>();

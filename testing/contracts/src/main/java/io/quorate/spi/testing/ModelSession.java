@@ -50,9 +50,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The client side of a session of the model.
  *
- * <p>All of it happens on the event loop, except that an operation is numbered in the call itself: the order of the calls is the
- * order of the operations. An operation stays in {@link #pending} until its reply has arrived or the session has ended,
- * and is sent again over each new connection until then.
+ * <p>All of it happens on the event loop, except that an operation is numbered in the call itself: the order of the
+ * calls is the order of the operations. An operation stays in {@link #pending} until its reply has arrived or the
+ * session has ended, and is sent again over each new connection until then.
  */
 final class ModelSession implements Session, ModelLink.Owner {
 

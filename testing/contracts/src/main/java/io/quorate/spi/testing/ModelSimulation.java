@@ -18,8 +18,8 @@ import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Base of the simulations that run recipes on the model: clients in virtual time, faults of their sessions, an operator who deletes entries,
- * the end of all faults, and a check of the invariants after every event.
+ * Base of the simulations that run recipes on the model: clients in virtual time, faults of their sessions, an operator
+ * who deletes entries, the end of all faults, and a check of the invariants after every event.
  */
 public final class ModelSimulation {
 
@@ -134,7 +134,10 @@ public final class ModelSimulation {
         before.stream().filter(key -> !after.contains(key)).forEach(deleted::add);
     }
 
-    /** Returns whether what is held has its entry; without one it was deprived of it by force, and has not heard of it yet. */
+    /**
+     * Returns whether what is held has its entry; without one it was deprived of it by force, and has not heard of it
+     * yet.
+     */
     public boolean hasEntry(Object held, Key key) {
         boolean exists = fixture.service().exists(key);
         if (!exists && !deleted.contains(key)) {

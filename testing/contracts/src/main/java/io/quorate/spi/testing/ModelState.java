@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that the model service stores, as of one revision. Immutable: a commit makes a new one, which is what makes commits
- * atomic and snapshots true.
+ * All that the model service stores, as of one revision. Immutable: a commit makes a new one, which is what makes
+ * commits atomic and snapshots true.
  *
  * <p>Keys are absolute, whatever the namespace of the session that asks.
  *
@@ -90,7 +90,10 @@ record ModelState(long revision, NavigableMap<Key, Entry> entries, Set<Key> cont
         return view;
     }
 
-    /** Returns the entry of a key, all below it, and neighbours whose path begins in the same way, as that of {@code /a-b} and {@code /a}. */
+    /**
+     * Returns the entry of a key, all below it, and neighbours whose path begins in the same way, as that of
+     * {@code /a-b} and {@code /a}.
+     */
     private static Stream<Entry> near(NavigableMap<Key, Entry> entries, Key key) {
         return entries.tailMap(key, true).values().stream()
                 .takeWhile(entry -> entry.key().toString().startsWith(key.toString()));
@@ -141,7 +144,9 @@ record ModelState(long revision, NavigableMap<Key, Entry> entries, Set<Key> cont
         return TicketName.parse(key.name()).map(name -> new QueueEntry(key, name));
     }
 
-    /** Returns the keys of the entries that a commit created, replaced or removed. It keeps the objects of all others. */
+    /**
+     * Returns the keys of the entries that a commit created, replaced or removed. It keeps the objects of all others.
+     */
     static SortedSet<Key> differences(ModelState before, ModelState after) {
         Set<Entry> removed = Collections.newSetFromMap(new IdentityHashMap<>());
         removed.addAll(before.entries.values());

@@ -33,7 +33,10 @@ interface ProofContract extends ContractWorld {
         assertThat(least).isGreaterThanOrEqualTo(timeoutNanos() / 4);
     }
 
-    /** Returns for how long the session was always proven at least during one and a half timeouts, and checks the deadline meanwhile. */
+    /**
+     * Returns for how long the session was always proven at least during one and a half timeouts, and checks the
+     * deadline meanwhile.
+     */
     private long leastProofOfAPeriod(Session session) {
         AtomicLong least = new AtomicLong(Long.MAX_VALUE);
         AtomicLong last = new AtomicLong(session.provenUntilNanos());
@@ -144,8 +147,9 @@ interface ProofContract extends ContractWorld {
     }
 
     /**
-     * Holds back the reply to a write. An implementation that counts from the arrival of the reply claims a full proof from then
-     * on in every round. One that counts from the sending may do so by chance, if it renewed the session just before.
+     * Holds back the reply to a write. An implementation that counts from the arrival of the reply claims a full proof
+     * from then on in every round. One that counts from the sending may do so by chance, if it renewed the session just
+     * before.
      */
     @Test
     @Guarantee(7)

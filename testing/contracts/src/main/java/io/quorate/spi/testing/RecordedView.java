@@ -22,8 +22,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A watch listener that keeps the view which its batches make, remembers each batch, and notes whatever a batch does that no
- * batch may do.
+ * A watch listener that keeps the view which its batches make, remembers each batch, and notes whatever a batch does
+ * that no batch may do.
  */
 final class RecordedView implements WatchListener {
 
@@ -38,9 +38,7 @@ final class RecordedView implements WatchListener {
     private final List<QuorateException> ends = new ArrayList<>();
     private final List<String> violations = new ArrayList<>();
 
-    /**
-     * @param onEventLoop tells whether the caller is on the event loop on which batches are due
-     */
+    /** @param onEventLoop tells whether the caller is on the event loop on which batches are due */
     RecordedView(BooleanSupplier onEventLoop) {
         this.onEventLoop = onEventLoop;
     }

@@ -531,7 +531,9 @@ interface SessionContract extends ContractWorld {
         assertThat(text(open("newcomer"), A)).isEqualTo("before");
     }
 
-    /** This is the upper bound that the documentation states: it is how long a lock stays taken after its holder died. */
+    /**
+     * This is the upper bound that the documentation states: it is how long a lock stays taken after its holder died.
+     */
     @Test
     @Guarantee(6)
     default void entriesOfASilentClientEndWithinTwoTimeouts() {

@@ -53,8 +53,8 @@ public final class VirtualEventLoop implements EventLoop {
     }
 
     /**
-     * Stops the event loop for a while, as a garbage collection or a suspended process does: no task begins, and timers that come
-     * due in the meantime fire late.
+     * Stops the event loop for a while, as a garbage collection or a suspended process does: no task begins, and timers
+     * that come due in the meantime fire late.
      */
     public void pause(Duration duration) {
         time.checkThread();

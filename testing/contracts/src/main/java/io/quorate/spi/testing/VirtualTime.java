@@ -22,12 +22,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A world in which time passes only when a test says so.
  *
- * <p>It holds a queue of events, ordered by the instant at which they are due and, among equals, by the order in which they
- * were added. Stepping the world takes the first event, moves the clock to its instant and runs it. All randomness comes
- * from one seed, so the same seed and the same calls give the same {@link #trace()}, line by line.
+ * <p>It holds a queue of events, ordered by the instant at which they are due and, among equals, by the order in which
+ * they were added. Stepping the world takes the first event, moves the clock to its instant and runs it. All randomness
+ * comes from one seed, so the same seed and the same calls give the same {@link #trace()}, line by line.
  *
- * <p>A world with a jitter delays every event by a random time up to that jitter, to explore interleavings. EventLoops keep
- * their order all the same.
+ * <p>A world with a jitter delays every event by a random time up to that jitter, to explore interleavings. EventLoops
+ * keep their order all the same.
  *
  * <p>It belongs to the thread that created it, and refuses all others.
  */
@@ -129,8 +129,8 @@ public final class VirtualTime {
     /**
      * Runs until nothing is left to happen.
      *
-     * @throws AssertionError if that takes more than {@link #DEFAULT_LIMIT}, as it does with an open session, which renews
-     *     itself for ever: use {@link #advance} then
+     * @throws AssertionError if that takes more than {@link #DEFAULT_LIMIT}, as it does with an open session, which
+     *     renews itself for ever: use {@link #advance} then
      */
     public void run() {
         runUntil(events::isEmpty);
@@ -170,8 +170,8 @@ public final class VirtualTime {
     /**
      * Runs until a future is done and returns its result.
      *
-     * @throws RuntimeException the very exception with which the future failed, if it is unchecked; a checked one is wrapped
-     *     in a {@link CompletionException}
+     * @throws RuntimeException the very exception with which the future failed, if it is unchecked; a checked one is
+     *     wrapped in a {@link CompletionException}
      * @throws AssertionError if nothing is left to happen or {@link #DEFAULT_LIMIT} passes first
      */
     public <T extends @Nullable Object> T await(CompletableFuture<T> future) {
@@ -198,7 +198,9 @@ public final class VirtualTime {
         note(() -> line);
     }
 
-    /** Adds a line to the trace, whose text is made only if the trace is read. It must not depend on the time of that. */
+    /**
+     * Adds a line to the trace, whose text is made only if the trace is read. It must not depend on the time of that.
+     */
     void note(Supplier<String> line) {
         checkThread();
         trace.add(new Note(nowNanos, line));
@@ -209,7 +211,10 @@ public final class VirtualTime {
         return trace.stream().map(Note::toString).toList();
     }
 
-    /** Returns the exceptions that event loop tasks have thrown. An event loop survives them, and a test may insist on none. */
+    /**
+     * Returns the exceptions that event loop tasks have thrown. An event loop survives them, and a test may insist on
+     * none.
+     */
     public List<Throwable> uncaught() {
         return List.copyOf(uncaught);
     }

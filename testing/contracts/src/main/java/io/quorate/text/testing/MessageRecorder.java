@@ -25,12 +25,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records every log event of Quorate at every level, and the message of every exception that its code creates, thrown or
- * not.
+ * Records every log event of Quorate at every level, and the message of every exception that its code creates, thrown
+ * or not.
  *
  * <p>The JDK's flight recorder reports the exceptions of the whole process, so that no test has to know where they are
- * created. Log events are read from {@code slf4j-simple}. Loggers that do not exist yet keep their configured level, so a
- * test runs once before it records.
+ * created. Log events are read from {@code slf4j-simple}. Loggers that do not exist yet keep their configured level, so
+ * a test runs once before it records.
  */
 final class MessageRecorder implements AutoCloseable {
 
@@ -77,7 +77,10 @@ final class MessageRecorder implements AutoCloseable {
         return List.copyOf(messages);
     }
 
-    /** Returns the method of Quorate that created an exception, or null for exceptions of the JDK, of libraries and of this test. */
+    /**
+     * Returns the method of Quorate that created an exception, or null for exceptions of the JDK, of libraries and of
+     * this test.
+     */
     private static @Nullable String creator(RecordedEvent event) {
         if (event.getStackTrace() == null) {
             return null;
@@ -107,7 +110,10 @@ final class MessageRecorder implements AutoCloseable {
         return loggers;
     }
 
-    /** Returns the value of a field of slf4j-simple, which has no method for it, and sets it unless the new value is null. */
+    /**
+     * Returns the value of a field of slf4j-simple, which has no method for it, and sets it unless the new value is
+     * null.
+     */
     private static Object field(Object object, String name, @Nullable Object newValue) {
         try {
             Field field = object.getClass().getDeclaredField(name);

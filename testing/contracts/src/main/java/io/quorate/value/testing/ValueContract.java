@@ -33,8 +33,8 @@ import org.junit.jupiter.api.Test;
 /**
  * Contract of atomic values and numbers, for every backend.
  *
- * <p>A backend's test module extends this class and supplies a fixture. Tests with blocking calls are skipped on a backend in
- * virtual time.
+ * <p>A backend's test module extends this class and supplies a fixture. Tests with blocking calls are skipped on a
+ * backend in virtual time.
  */
 public abstract class ValueContract extends RecipeContract {
 

@@ -1,9 +1,9 @@
 package io.quorate.embedded.testing;
 
 import io.quorate.embedded.member.MemberStore;
+import io.quorate.embedded.session.ClosableEventLoop;
 import io.quorate.embedded.session.EnsembleControls;
 import io.quorate.embedded.session.Environment;
-import io.quorate.embedded.session.ClosableEventLoop;
 import io.quorate.embedded.transport.Network;
 import io.quorate.spi.Ticker;
 import java.util.Map;

@@ -19,17 +19,19 @@ import java.util.stream.IntStream;
 /**
  * Injects faults into the ensemble of a test.
  *
- * <p>A method returns as soon as the fault has begun. Most methods return a handle that {@linkplain Fault#heal() heals} it. The
- * remaining faults are healed at the end of the test. Several faults may exist at the same time, and their effects add up. The
- * report of a failed test lists all faults with their times.
+ * <p>A method returns as soon as the fault has begun. Most methods return a handle that {@linkplain Fault#heal() heals}
+ * it. The remaining faults are healed at the end of the test. Several faults may exist at the same time, and their
+ * effects add up. The report of a failed test lists all faults with their times.
  *
  * <p>Members have ids from 1 on. A client is a {@link Quorate} from the extension, or one that the test has opened on a
- * {@linkplain EmbeddedEnsemble#backend() backend} of the ensemble. All clients share the process and reach all members. Only
- * {@link #cut}, {@link #pause(Quorate)} and {@link #loseReplyAfterCommit(Quorate)} affect their connections.
+ * {@linkplain EmbeddedEnsemble#backend() backend} of the ensemble. All clients share the process and reach all members.
+ * Only {@link #cut}, {@link #pause(Quorate)} and {@link #loseReplyAfterCommit(Quorate)} affect their connections.
  *
- * <p>A client of the {@link io.quorate.embedded.ZooKeeperPort} is named by its session id, such as {@code zooKeeper.getSessionId()}.
+ * <p>A client of the {@link io.quorate.embedded.ZooKeeperPort} is named by its session id, such as
+ * {@code zooKeeper.getSessionId()}.
  *
- * <p>A method throws {@link IllegalArgumentException}, and has no effect, if the member or the client does not exist. Thread-safe.
+ * <p>A method throws {@link IllegalArgumentException}, and has no effect, if the member or the client does not exist.
+ * Thread-safe.
  */
 public final class Faults {
 
@@ -165,8 +167,8 @@ public final class Faults {
     }
 
     /**
-     * Loses all messages from one member to another, but not those in the other direction. Otherwise like {@link
-     * #partition}.
+     * Loses all messages from one member to another, but not those in the other direction. Otherwise like
+     * {@link #partition}.
      */
     public Fault cutOneWay(int from, int to) {
         checkMember(from);
@@ -265,13 +267,13 @@ public final class Faults {
     // ---- clients and their sessions
 
     /**
-     * Ends the session of a client at once, as an operator might. Returns when the session has ended. There is nothing to heal: the
-     * next operation of the client opens a new session.
+     * Ends the session of a client at once, as an operator might. Returns when the session has ended. There is nothing
+     * to heal: the next operation of the client opens a new session.
      *
-     * <p>The client notices this a moment later. Until then, its leases claim to be held, although another client may have the lock.
-     * Their deadlines protect against silence, but not against this command. Wait until the lease is not held any more, or use a
-     * guarded write to check that nothing goes wrong. To let the session time out instead, {@linkplain #pause(Quorate) pause} the client or
-     * {@linkplain #cut(Quorate) cut} its connection.
+     * <p>The client notices this a moment later. Until then, its leases claim to be held, although another client may
+     * have the lock. Their deadlines protect against silence, but not against this command. Wait until the lease is not
+     * held any more, or use a guarded write to check that nothing goes wrong. To let the session time out instead,
+     * {@linkplain #pause(Quorate) pause} the client or {@linkplain #cut(Quorate) cut} its connection.
      *
      * @throws IllegalStateException if the client gets no session within 10 seconds
      */
@@ -331,8 +333,8 @@ public final class Faults {
     }
 
     /**
-     * Closes the connection of a ZooKeeper client, and prevents new ones until the fault is healed. If that takes longer than
-     * the session timeout, the session ends.
+     * Closes the connection of a ZooKeeper client, and prevents new ones until the fault is healed. If that takes
+     * longer than the session timeout, the session ends.
      */
     public Fault cut(long session) {
         checkSession(session);
@@ -347,8 +349,8 @@ public final class Faults {
     }
 
     /**
-     * Commits the next write of a ZooKeeper client, and then closes the connection before the reply arrives. The client reports a lost
-     * connection, and connects again.
+     * Commits the next write of a ZooKeeper client, and then closes the connection before the reply arrives. The client
+     * reports a lost connection, and connects again.
      *
      * @return cancels the fault when it is healed, unless a reply was already lost
      */
@@ -404,8 +406,8 @@ public final class Faults {
 
     /**
      * Fills the disk of a member up to its reserve. If enough other members have space, the member stands aside, and a
-     * leader hands over first. Otherwise, writes that need space fail with {@link
-     * io.quorate.BackendUnavailableException} until there is space again.
+     * leader hands over first. Otherwise, writes that need space fail with
+     * {@link io.quorate.BackendUnavailableException} until there is space again.
      *
      * @return frees the space when it is healed; the member then takes part again
      */

@@ -4,7 +4,10 @@ import io.quorate.Quorate;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.lease.LockLease;
 
-/** Starts three members and takes a lock, so that a JVM that records the loaded classes finds those that a test suite needs first. */
+/**
+ * Starts three members and takes a lock, so that a JVM that records the loaded classes finds those that a test suite
+ * needs first.
+ */
 final class FirstStart {
 
     private FirstStart() {}

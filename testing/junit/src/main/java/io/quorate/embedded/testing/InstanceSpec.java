@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The port and the directory of a {@link TestingServer}, with the methods of Curator's class of the same name.
  *
- * <p>Servers keep their data in memory. If their directories must remain after {@code close()}, they keep it there, and later servers with the same
- * directories find it.
+ * <p>Servers keep their data in memory. If their directories must remain after {@code close()}, they keep it there, and
+ * later servers with the same directories find it.
  */
 public final class InstanceSpec {
 
@@ -84,7 +84,10 @@ public final class InstanceSpec {
         return new InstanceSpec(null, -1, -1, -1, true, -1);
     }
 
-    /** Returns descriptions whose ports the servers choose when they open them, so that no other process can take one before. */
+    /**
+     * Returns descriptions whose ports the servers choose when they open them, so that no other process can take one
+     * before.
+     */
     static List<InstanceSpec> atFreePorts(int count) {
         return Stream.generate(() -> new InstanceSpec(null, 0, -1, -1, true, -1))
                 .limit(count)

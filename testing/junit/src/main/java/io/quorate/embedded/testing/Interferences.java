@@ -18,7 +18,10 @@ final class Interferences<C> {
     private final BiConsumer<C, @Nullable Interference> effect;
     private final Map<C, List<Interference>> active = new HashMap<>();
 
-    /** Creates a set without interferences. {@code effect} receives the interference of a client, or {@code null} for none. */
+    /**
+     * Creates a set without interferences. {@code effect} receives the interference of a client, or {@code null} for
+     * none.
+     */
     Interferences(BiConsumer<C, @Nullable Interference> effect) {
         this.effect = effect;
     }

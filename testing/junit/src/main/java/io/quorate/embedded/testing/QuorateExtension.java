@@ -23,26 +23,27 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 /**
  * Provides tests with an ensemble, clients and faults.
  *
- * <p>If it is registered in a {@code static} field or by {@link QuorateTest}, it starts one ensemble for the class. If it is
- * registered in an instance field, it starts one for each test. In both cases, each test begins with an empty state, all members
- * running, and no faults. Data from {@code @BeforeAll} methods is deleted.
+ * <p>If it is registered in a {@code static} field or by {@link QuorateTest}, it starts one ensemble for the class. If
+ * it is registered in an instance field, it starts one for each test. In both cases, each test begins with an empty
+ * state, all members running, and no faults. Data from {@code @BeforeAll} methods is deleted.
  *
  * <p>Constructors, tests, and their set-up and tear-down methods may have parameters of these types:
  *
  * <ul>
  *   <li>{@link EmbeddedEnsemble}: the running ensemble. Do not close it.
- *   <li>{@link Quorate}: a client with its own session, a new one for each parameter. The extension closes it after the test, or
- *       after the last test of the class if it belongs to a {@code @BeforeAll} method.
- *   <li>{@link ZooKeeperPort}: lets ZooKeeper clients use the ensemble. Pass them its {@linkplain ZooKeeperPort#connectString() connect string}, and
- *       close them in the test. Do not close the port.
+ *   <li>{@link Quorate}: a client with its own session, a new one for each parameter. The extension closes it after the
+ *       test, or after the last test of the class if it belongs to a {@code @BeforeAll} method.
+ *   <li>{@link ZooKeeperPort}: lets ZooKeeper clients use the ensemble. Pass them its
+ *       {@linkplain ZooKeeperPort#connectString() connect string}, and close them in the test. Do not close the port.
  *   <li>{@link Faults}: the faults of the ensemble. The extension heals the remaining ones after the test.
  * </ul>
  *
- * <p>After each test and its {@code @AfterEach} methods, the extension looks for leaks: entries that clients still own, open
- * watches, sessions of clients that the test has opened itself, and threads of closed clients. If any of them still exist after five
- * seconds, the test fails with their names.
+ * <p>After each test and its {@code @AfterEach} methods, the extension looks for leaks: entries that clients still own,
+ * open watches, sessions of clients that the test has opened itself, and threads of closed clients. If any of them
+ * still exist after five seconds, the test fails with their names.
  *
- * <p>If a test fails, the extension adds the list of injected faults to the failure, as a suppressed exception and as a report entry.
+ * <p>If a test fails, the extension adds the list of injected faults to the failure, as a suppressed exception and as a
+ * report entry.
  *
  * <p>Tests that share an ensemble must not run in parallel. An extension is immutable.
  */

@@ -23,9 +23,9 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * }
  * }</pre>
  *
- * <p>The ensemble starts before the first test of the class and stops after the last one. Each test begins with an empty state, all
- * members running, and no faults. The tests do not run in parallel. {@link QuorateExtension} describes the parameters of tests, and
- * how to get an ensemble for each test.
+ * <p>The ensemble starts before the first test of the class and stops after the last one. Each test begins with an
+ * empty state, all members running, and no faults. The tests do not run in parallel. {@link QuorateExtension} describes
+ * the parameters of tests, and how to get an ensemble for each test.
  */
 @Documented
 @Inherited

@@ -138,7 +138,10 @@ final class Remains {
                 .toList();
     }
 
-    /** Returns the paths of nodes that only ZooKeeper clients can see, because they are not valid keys. Children come before their parents. */
+    /**
+     * Returns the paths of nodes that only ZooKeeper clients can see, because they are not valid keys. Children come
+     * before their parents.
+     */
     private List<String> hiddenPaths(List<Entry> entries) {
         PathReader reader = new PathReader(ensemble.newest().state());
         Set<String> known = new HashSet<>();

@@ -12,10 +12,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Servers for ZooKeeper clients in the test's process, with the methods of Curator's class of the same name. To move a test from {@code curator-test},
- * change its import.
+ * Servers for ZooKeeper clients in the test's process, with the methods of Curator's class of the same name. To move a
+ * test from {@code curator-test}, change its import.
  *
- * <p>The servers are the members of an embedded ensemble. {@link #faults()} makes them fail in more ways than Curator's class can.
+ * <p>The servers are the members of an embedded ensemble. {@link #faults()} makes them fail in more ways than Curator's
+ * class can.
  *
  * <p>The constructors read three of ZooKeeper's system properties: {@code jute.maxbuffer},
  * {@code znode.container.checkIntervalMs} and {@code zookeeper.DigestAuthenticationProvider.superDigest}. They throw
@@ -87,8 +88,8 @@ public final class TestingCluster implements Closeable {
     }
 
     /**
-     * Stops all servers, and releases their ports until the next start. Their data and the sessions of their clients remain for the servers of this
-     * object.
+     * Stops all servers, and releases their ports until the next start. Their data and the sessions of their clients
+     * remain for the servers of this object.
      */
     public void stop() throws IOException {
         servers.forEach(TestingZooKeeperServer::kill);

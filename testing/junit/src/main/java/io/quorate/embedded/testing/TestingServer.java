@@ -7,8 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server for ZooKeeper clients in the test's process, with the methods of Curator's class of the same name. To move a test from {@code curator-test},
- * change its import.
+ * A server for ZooKeeper clients in the test's process, with the methods of Curator's class of the same name. To move a
+ * test from {@code curator-test}, change its import.
  *
  * <pre>{@code
  * try (TestingServer server = new TestingServer();
@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>The server listens on the loopback interface. Its port belongs to it from the constructor until it is stopped or closed.
- * It takes the same system properties of ZooKeeper as {@link TestingCluster}.
+ * <p>The server listens on the loopback interface. Its port belongs to it from the constructor until it is stopped or
+ * closed. It takes the same system properties of ZooKeeper as {@link TestingCluster}.
  */
 public final class TestingServer implements Closeable {
 
@@ -91,7 +91,10 @@ public final class TestingServer implements Closeable {
         cluster.start();
     }
 
-    /** Stops the server, and releases its port until the next start. Its data and the sessions of its clients remain for the next start. */
+    /**
+     * Stops the server, and releases its port until the next start. Its data and the sessions of its clients remain for
+     * the next start.
+     */
     public void stop() throws IOException {
         cluster.stop();
     }

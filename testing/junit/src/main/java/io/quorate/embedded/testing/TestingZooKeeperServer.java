@@ -3,7 +3,10 @@ package io.quorate.embedded.testing;
 import java.io.Closeable;
 import java.io.IOException;
 
-/** One server of a {@link TestingCluster}, with the methods of Curator's class of the same name. Its port stays open, but clients are turned away while it is stopped. */
+/**
+ * One server of a {@link TestingCluster}, with the methods of Curator's class of the same name. Its port stays open,
+ * but clients are turned away while it is stopped.
+ */
 public final class TestingZooKeeperServer implements Closeable {
 
     private final TestEnsemble ensemble;

@@ -100,7 +100,9 @@ public final class VirtualClient {
         return options;
     }
 
-    /** Returns the backend of this process, for {@link Quorate#open(Backend, QuorateOptions)} with {@link #options()}. */
+    /**
+     * Returns the backend of this process, for {@link Quorate#open(Backend, QuorateOptions)} with {@link #options()}.
+     */
     public Backend backend() {
         return backend;
     }

@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An ensemble and its clients in virtual time. The members, sessions and recipes are the real ones. The test's thread executes them
- * step by step.
+ * An ensemble and its clients in virtual time. The members, sessions and recipes are the real ones. The test's thread
+ * executes them step by step.
  *
  * <pre>{@code
  * try (VirtualEnsemble ensemble = VirtualEnsemble.start(3)) {
@@ -35,12 +35,13 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>There are no other threads. Time passes only while the test waits: in {@link VirtualClock#advance}, in {@link #runUntil}, or in a
- * blocking call of a client. The calls of the test and the seed determine everything, so the same test always has the same
- * {@link #trace()}. Messages between members take 0.2 to 1 ms, depending on the seed. Disks and everything else take no time.
+ * <p>There are no other threads. Time passes only while the test waits: in {@link VirtualClock#advance}, in
+ * {@link #runUntil}, or in a blocking call of a client. The calls of the test and the seed determine everything, so the
+ * same test always has the same {@link #trace()}. Messages between members take 0.2 to 1 ms, depending on the seed.
+ * Disks and everything else take no time.
  *
- * <p>The code under test must run on the test's thread: in callbacks of the client, in tasks of the {@link VirtualClock}, or called by
- * the test. A blocking call from another thread fails.
+ * <p>The code under test must run on the test's thread: in callbacks of the client, in tasks of the
+ * {@link VirtualClock}, or called by the test. A blocking call from another thread fails.
  */
 public final class VirtualEnsemble implements AutoCloseable {
 
@@ -130,8 +131,8 @@ public final class VirtualEnsemble implements AutoCloseable {
     }
 
     /**
-     * Lets time pass until a future is complete, and returns its result. Use it instead of {@link
-     * CompletableFuture#join()}, which would block the only thread that can complete the future.
+     * Lets time pass until a future is complete, and returns its result. Use it instead of
+     * {@link CompletableFuture#join()}, which would block the only thread that can complete the future.
      *
      * @throws CompletionException if the future failed with a checked exception; unchecked ones are thrown directly
      * @throws AssertionError if the future is not complete within an hour of virtual time

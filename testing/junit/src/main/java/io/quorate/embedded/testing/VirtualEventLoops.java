@@ -2,8 +2,8 @@ package io.quorate.embedded.testing;
 
 import io.quorate.embedded.session.ClosableEventLoop;
 import io.quorate.embedded.session.SteppedEventLoops;
-import io.quorate.spi.Ticker;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.spi.Ticker;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;

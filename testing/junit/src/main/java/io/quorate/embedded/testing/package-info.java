@@ -3,7 +3,8 @@
  *
  * <p>Annotate a test class with {@link io.quorate.embedded.testing.QuorateTest}, or register a
  * {@link io.quorate.embedded.testing.QuorateExtension}. Its methods may then have parameters for the
- * {@link io.quorate.embedded.EmbeddedEnsemble}, any number of clients, and the {@link io.quorate.embedded.testing.Faults}.
+ * {@link io.quorate.embedded.EmbeddedEnsemble}, any number of clients, and the
+ * {@link io.quorate.embedded.testing.Faults}.
  *
  * <p>These types need JUnit Jupiter 5.12 or later. Tests in virtual time need no test framework. They begin with a
  * {@link io.quorate.embedded.testing.VirtualEnsemble}.

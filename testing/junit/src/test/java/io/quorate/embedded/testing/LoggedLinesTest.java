@@ -40,7 +40,10 @@ final class LoggedLinesTest {
                 .anyMatch(line -> line.contains("embedded:?members=N"));
     }
 
-    /** Runs a program in a separate process, because this one has no log. Returns the lines of the loggers that match a pattern. */
+    /**
+     * Runs a program in a separate process, because this one has no log. Returns the lines of the loggers that match a
+     * pattern.
+     */
     private static List<String> logOf(Class<?> program, String loggers) throws IOException {
         Process process = new ProcessBuilder(
                         ProcessHandle.current().info().command().orElse("java"),
