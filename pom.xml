@@ -35,6 +35,7 @@
   </issueManagement>
 
   <modules>
+    <module>testing/support</module>
     <module>recipes</module>
     <module>testing/contracts</module>
     <module>backend-embedded</module>
@@ -120,6 +121,11 @@
       <dependency>
         <groupId>io.quorate</groupId>
         <artifactId>quorate-contracts</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
+        <artifactId>quorate-test-support</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

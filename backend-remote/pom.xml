@@ -47,6 +47,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <!-- Its ZooKeeper port is compared with a ZooKeeper server. -->
       <groupId>io.quorate</groupId>
       <artifactId>quorate-backend-embedded</artifactId>
@@ -71,11 +76,6 @@
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

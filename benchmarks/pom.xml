@@ -60,7 +60,7 @@
     <dependency>
       <!-- Finds free ports. -->
       <groupId>io.quorate</groupId>
-      <artifactId>quorate-contracts</artifactId>
+      <artifactId>quorate-test-support</artifactId>
     </dependency>
     <dependency>
       <groupId>org.hdrhistogram</groupId>

@@ -41,8 +41,8 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit</artifactId>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-test-support</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -12,7 +12,7 @@
   <artifactId>quorate-contracts</artifactId>
 
   <name>Quorate contracts</name>
-  <description>The contract suites that every backend passes, a model backend in virtual time, a linearizability checker and architecture rules.</description>
+  <description>The contract suites that every backend passes, a model backend in virtual time, and a linearizability checker.</description>
 
   <properties>
     <!-- Authors of a backend read the suites in the source jar. -->
@@ -35,11 +35,6 @@
       <artifactId>junit-jupiter</artifactId>
     </dependency>
     <dependency>
-      <!-- Runs a contract suite on models with planted bugs. -->
-      <groupId>org.junit.platform</groupId>
-      <artifactId>junit-platform-launcher</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
     </dependency>
@@ -47,9 +42,11 @@
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
     </dependency>
+
     <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit</artifactId>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-test-support</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 

@@ -7,10 +7,11 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import io.quorate.architecture.testing.ArchitectureContract;
 import io.quorate.architecture.testing.ArchitectureRules;
 import io.quorate.internal.Printable;
+import io.quorate.text.testing.PublicTextContract;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-final class ArchitectureTest extends ArchitectureContract {
+final class ArchitectureTest extends ArchitectureContract implements PublicTextContract {
     private static final Set<String> ALLOWED_PACKAGES = Set.of(
             "io.quorate",
             "io.quorate.spi..",

@@ -1,5 +1,6 @@
 package io.quorate.embedded.sim;
 
+import io.quorate.Quorate;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.member.RuntimeFlaw;
 import io.quorate.mutation.testing.MutatedClasses;
@@ -66,7 +67,7 @@ final class PlantedBugs {
     }
 
     private @Nullable String failure(List<Mutation> mutations, String name, boolean wholeEngine) throws Exception {
-        return (String) MutatedClasses.with(mutations, EmbeddedEnsemble.class)
+        return (String) MutatedClasses.with(mutations, Quorate.class, EmbeddedEnsemble.class)
                 .call(PlantedBugs.class, "firstFailure", name, schedulesPerBug, wholeEngine);
     }
 

@@ -3,6 +3,7 @@ package io.quorate.embedded.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.quorate.Quorate;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.mutation.testing.MutatedClasses;
 import io.quorate.mutation.testing.PlantedMistakes;
@@ -40,7 +41,7 @@ class PlantedBugsTest {
     @ParameterizedTest
     @MethodSource("mistakesOfTheProtocol")
     void singlePropertyDetectsAMistakeOfTheProtocol(String property, ProtocolBug bug) throws Exception {
-        assertThat(MutatedClasses.with(bug.mutations, EmbeddedEnsemble.class)
+        assertThat(MutatedClasses.with(bug.mutations, Quorate.class, EmbeddedEnsemble.class)
                         .call(PlantedBugsTest.class, "notices", property, DiskFlaw.NONE.name()))
                 .isEqualTo(true);
     }

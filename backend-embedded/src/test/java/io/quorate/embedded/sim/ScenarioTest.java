@@ -2,6 +2,7 @@ package io.quorate.embedded.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Quorate;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.mutation.testing.MutatedClasses;
 import io.quorate.mutation.testing.Mutation;
@@ -116,7 +117,7 @@ class ScenarioTest {
         } else {
             return script -> ScenarioScript.replay(script, Planted.of(mistake));
         }
-        MutatedClasses classes = MutatedClasses.with(mutations, EmbeddedEnsemble.class);
+        MutatedClasses classes = MutatedClasses.with(mutations, Quorate.class, EmbeddedEnsemble.class);
         return script -> classes.call(ScenarioScript.class, "replay", script);
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.embedded.sim;
 
+import io.quorate.Quorate;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.mutation.testing.FailedTests;
 import io.quorate.mutation.testing.MutatedClasses;
@@ -380,7 +381,7 @@ enum SourceBug {
     /** Returns the first test that fails because of the mistake, or null. */
     @Nullable
     String noticedBy() throws IOException, ClassNotFoundException {
-        MutatedClasses classes = MutatedClasses.with(mutations, EmbeddedEnsemble.class);
+        MutatedClasses classes = MutatedClasses.with(mutations, Quorate.class, EmbeddedEnsemble.class);
         return FailedTests.firstOf(classes.loadClass(check.test)).all().stream()
                 .findFirst()
                 .orElse(null);

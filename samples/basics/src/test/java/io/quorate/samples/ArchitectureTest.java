@@ -1,9 +1,10 @@
 package io.quorate.samples;
 
 import io.quorate.architecture.testing.ArchitectureContract;
+import io.quorate.text.testing.PublicTextContract;
 import java.util.Set;
 
-final class ArchitectureTest extends ArchitectureContract {
+final class ArchitectureTest extends ArchitectureContract implements PublicTextContract {
     private static final Set<String> ALLOWED_PACKAGES = Set.of(
             // For a sample of the port for unmodified ZooKeeper clients.
             "org.apache.curator..",

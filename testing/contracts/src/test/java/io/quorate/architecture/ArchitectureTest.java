@@ -5,10 +5,11 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import io.quorate.Quorate;
 import io.quorate.architecture.testing.ArchitectureContract;
 import io.quorate.architecture.testing.ArchitectureRules;
+import io.quorate.text.testing.PublicTextContract;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-final class ArchitectureTest extends ArchitectureContract {
+final class ArchitectureTest extends ArchitectureContract implements PublicTextContract {
     private static final Set<String> ALLOWED_PACKAGES = Set.of(
             "io.quorate..", "org.slf4j..", "org.jspecify.annotations", "com.fasterxml.jackson..", "tools.jackson..");
     private static final Set<String> CLOCK_READERS = Set.of(

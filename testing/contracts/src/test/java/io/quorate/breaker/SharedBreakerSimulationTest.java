@@ -2,6 +2,7 @@ package io.quorate.breaker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Quorate;
 import io.quorate.mutation.testing.MutatedClasses;
 import io.quorate.mutation.testing.PlantedMistakes;
 import io.quorate.testing.Seeds;
@@ -41,7 +42,7 @@ final class SharedBreakerSimulationTest {
     @ParameterizedTest
     @MethodSource("mistakes")
     void everyPlantedMistakeIsNoticed(Mistake mistake) throws Exception {
-        MutatedClasses classes = MutatedClasses.with(List.of(mistake.mutation));
+        MutatedClasses classes = MutatedClasses.with(List.of(mistake.mutation), Quorate.class);
 
         assertThat(classes.call(Mistake.class, "isNoticed", mistake.name())).isEqualTo(true);
     }

@@ -1,5 +1,6 @@
 package io.quorate.embedded.sim.recipes;
 
+import io.quorate.Quorate;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.sim.KnownSeeds;
 import io.quorate.mutation.testing.MutatedClasses;
@@ -28,7 +29,7 @@ public final class PlantedRecipeBugs {
         PlantedMistakes planted = new PlantedMistakes();
         for (RecipeBug bug : bugs) {
             String name = "RECIPE_" + bug;
-            MutatedClasses classes = MutatedClasses.with(List.of(bug.mutation), EmbeddedEnsemble.class);
+            MutatedClasses classes = MutatedClasses.with(List.of(bug.mutation), Quorate.class, EmbeddedEnsemble.class);
             planted.report(name, (String) classes.call(PlantedRecipeBugs.class, "firstFailure", name, schedulesPerBug));
         }
         return planted.missed();

@@ -1,9 +1,10 @@
 package io.quorate.embedded.testing;
 
 import io.quorate.architecture.testing.ArchitectureContract;
+import io.quorate.text.testing.PublicTextContract;
 import java.util.Set;
 
-final class ArchitectureTest extends ArchitectureContract {
+final class ArchitectureTest extends ArchitectureContract implements PublicTextContract {
 
     @Override
     protected Set<String> allowedPackages() {

@@ -2,6 +2,7 @@ package io.quorate.embedded.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Quorate;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.mutation.testing.MutatedClasses;
 import io.quorate.mutation.testing.Mutation;
@@ -60,7 +61,7 @@ class PlantedSourceBugsTest {
     void everyPlantedBugIsCaught() throws Exception {
         PlantedMistakes planted = new PlantedMistakes();
         for (Bug bug : PlantedMistakes.ofThisRun(List.of(Bug.values()), bug -> List.of(bug.mutation))) {
-            MutatedClasses classes = MutatedClasses.with(List.of(bug.mutation), EmbeddedEnsemble.class);
+            MutatedClasses classes = MutatedClasses.with(List.of(bug.mutation), Quorate.class, EmbeddedEnsemble.class);
             planted.report(bug.name(), (String) classes.call(PlantedSourceBugsTest.class, "firstFailure"));
         }
         assertThat(planted.missed()).isEmpty();

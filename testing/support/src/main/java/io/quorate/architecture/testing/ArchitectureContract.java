@@ -7,8 +7,6 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
-import io.quorate.internal.Printable;
-import io.quorate.text.testing.HostileCalls;
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor;
 import java.lang.module.ModuleFinder;
@@ -20,6 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.jar.JarFile;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -127,16 +126,6 @@ public abstract class ArchitectureContract {
     }
 
     @Test
-    void publicMethodsEscapeForeignText() throws URISyntaxException {
-        Set<String> exported = exportedPackages();
-        assertThat(HostileCalls.messages(mainClasses.stream()
-                        .filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC))
-                        .filter(type -> exported.contains(type.getPackageName()))
-                        .map(JavaClass::reflect)))
-                .allMatch(Printable::isPrintable);
-    }
-
-    @Test
     void ownershipIsNotTiedToThreads() {
         check(ArchitectureRules.noThreadLocal());
     }
@@ -193,6 +182,15 @@ public abstract class ArchitectureContract {
      */
     protected Class<?> mainClass() {
         return getClass();
+    }
+
+    /** Returns the public types of the packages that the module exports. */
+    public final Stream<Class<?>> exportedTypes() throws URISyntaxException {
+        Set<String> exported = exportedPackages();
+        return mainClasses.stream()
+                .filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC))
+                .filter(type -> exported.contains(type.getPackageName()))
+                .map(JavaClass::reflect);
     }
 
     /** Returns the packages that every module may use: those that the descriptor exports, or all if there is none. */

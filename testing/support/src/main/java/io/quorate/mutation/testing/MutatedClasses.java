@@ -3,7 +3,6 @@ package io.quorate.mutation.testing;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.Quorate;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -47,7 +46,7 @@ public final class MutatedClasses extends ClassLoader {
     /**
      * Compiles the changed sources.
      *
-     * @param needed a class of each library that they are compiled against, besides the recipes and what those need
+     * @param needed a class of each library that they are compiled against, besides SLF4J and JSpecify
      */
     public static MutatedClasses with(List<Mutation> mutations, Class<?>... needed) throws IOException {
         List<JavaFileObject> sources = new ArrayList<>();
@@ -143,7 +142,7 @@ public final class MutatedClasses extends ClassLoader {
 
     /** Returns where the classes are that a recipe is compiled against. */
     private static String classPath(Class<?>... needed) {
-        return Stream.concat(Stream.of(Quorate.class, Logger.class, NullMarked.class), Stream.of(needed))
+        return Stream.concat(Stream.of(Logger.class, NullMarked.class), Stream.of(needed))
                 .map(type -> requireNonNull(type.getProtectionDomain().getCodeSource())
                         .getLocation())
                 .map(location -> Path.of(URI.create(location.toString())).toString())

@@ -1,4 +1,0 @@
-@NullMarked
-package io.quorate.testing;
-
-import org.jspecify.annotations.NullMarked;
