@@ -1,4 +1,4 @@
-/** Runnable programs that show each recipe at work. */
+/** Runnable programs that show each recipe at work, in one package for each recipe. */
 @NullMarked
 package io.quorate.samples;
 

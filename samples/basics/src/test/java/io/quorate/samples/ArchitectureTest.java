@@ -14,16 +14,16 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
             "org.apache.zookeeper.server.embedded",
             "com.sun.net.httpserver");
     // Its pause is what a reader would write; no test decides its time.
-    private static final Set<String> CLOCK_READERS = Set.of("io.quorate.samples.LeaderOnlyJob");
+    private static final Set<String> CLOCK_READERS = Set.of("io.quorate.samples.leader.LeaderOnlyJob");
     private static final Set<String> THREAD_OWNERS = Set.of(
-            "io.quorate.samples.Failover",
-            "io.quorate.samples.HangingTask",
-            "io.quorate.samples.LimitedJobs",
-            "io.quorate.samples.StallableLink",
-            "io.quorate.samples.CountingMember",
-            "io.quorate.samples.MemberProcess",
-            "io.quorate.samples.LoadTest");
-    private static final Set<String> RANDOM_SOURCES = Set.of("io.quorate.samples.MemberFiles");
+            "io.quorate.samples.quorum.Failover",
+            "io.quorate.samples.lock.HangingTask",
+            "io.quorate.samples.lock.LimitedJobs",
+            "io.quorate.samples.support.StallableLink",
+            "io.quorate.samples.quorum.CountingMember",
+            "io.quorate.samples.quorum.MemberProcess",
+            "io.quorate.samples.barrier.LoadTest");
+    private static final Set<String> RANDOM_SOURCES = Set.of("io.quorate.samples.support.MemberFiles");
 
     @Override
     protected Set<String> allowedPackages() {

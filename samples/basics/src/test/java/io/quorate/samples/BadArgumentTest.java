@@ -4,6 +4,21 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.BackendUnavailableException;
+import io.quorate.samples.breaker.GuardedStore;
+import io.quorate.samples.breaker.ReconfiguredBreaker;
+import io.quorate.samples.breaker.SharedBreaker;
+import io.quorate.samples.breaker.ShopInstance;
+import io.quorate.samples.config.LiveConfiguration;
+import io.quorate.samples.leader.FirstLatch;
+import io.quorate.samples.leader.LeaderOnlyJob;
+import io.quorate.samples.lock.FencedLock;
+import io.quorate.samples.lock.GuardedWrite;
+import io.quorate.samples.lock.LimitedJobs;
+import io.quorate.samples.lock.MoneyTransfer;
+import io.quorate.samples.lock.PoliteHolder;
+import io.quorate.samples.lock.SharedCatalog;
+import io.quorate.samples.quorum.Failover;
+import io.quorate.samples.quorum.ThreeProcesses;
 import io.quorate.testing.FreePorts;
 import java.io.IOException;
 import java.util.List;
@@ -109,6 +124,6 @@ final class BadArgumentTest {
     void instanceThatIsStartedByHandIsToldWhereTheStoryIs() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> ShopInstance.main(new String[0]))
-                .withMessageContaining("io.quorate.samples.SharedBreaker");
+                .withMessageContaining("io.quorate.samples.breaker.SharedBreaker");
     }
 }

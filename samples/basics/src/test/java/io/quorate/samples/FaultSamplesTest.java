@@ -2,6 +2,14 @@ package io.quorate.samples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.samples.breaker.GuardedStore;
+import io.quorate.samples.lock.FencedLock;
+import io.quorate.samples.quorum.Failover;
+import io.quorate.samples.quorum.GrowingEnsemble;
+import io.quorate.samples.quorum.MemberInstance;
+import io.quorate.samples.quorum.ThreeProcesses;
+import io.quorate.samples.shard.ShardedStore;
+import io.quorate.samples.support.MemberFiles;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,0 +1,67 @@
+package io.quorate.samples.barrier;
+
+import io.quorate.Quorate;
+import io.quorate.QuorateOptions;
+import io.quorate.barrier.DistributedBarrier;
+import io.quorate.samples.support.BackendArgument;
+import io.quorate.samples.support.Timeline;
+import io.quorate.spi.Backend;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/** Three load generators that begin to measure together, and report only when all have measured. */
+public final class LoadTest {
+
+    private static final List<String> GENERATORS = List.of("ana", "ben", "cleo");
+
+    private final Timeline timeline = new Timeline();
+
+    private LoadTest() {}
+
+    /**
+     * Runs the load test.
+     *
+     * @param args the URI of a backend, such as {@code zookeeper://localhost:2181/samples}, or nothing for a quorum in
+     *     this process
+     */
+    public static void main(String[] args) throws Exception {
+        try (Backend backend = BackendArgument.create(args)) {
+            new LoadTest().run(backend);
+        }
+    }
+
+    private void run(Backend backend) throws Exception {
+        ExecutorService threads = Executors.newFixedThreadPool(GENERATORS.size());
+        try {
+            List<Future<?>> generators = new ArrayList<>();
+            for (String name : GENERATORS) {
+                generators.add(threads.submit(() -> generate(backend, name)));
+            }
+            for (Future<?> generator : generators) {
+                generator.get();
+            }
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    private @Nullable Void generate(Backend backend, String name) throws InterruptedException {
+        QuorateOptions options = QuorateOptions.builder().ownerName(name).build();
+        try (Quorate quorate = Quorate.open(backend, options)) {
+            timeline.tell(name, "is ready");
+            DistributedBarrier barrier = quorate.barrier("load-test", 3);
+            barrier.run(Duration.ofSeconds(30), () -> measure(name));
+            timeline.tell(name, "reports");
+        }
+        return null;
+    }
+
+    private void measure(String name) {
+        timeline.tell(name, "measures");
+    }
+}

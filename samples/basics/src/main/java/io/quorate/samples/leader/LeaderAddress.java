@@ -1,0 +1,45 @@
+package io.quorate.samples.leader;
+
+import io.quorate.Quorate;
+import io.quorate.Watcher;
+import io.quorate.leader.LeaderLatchOptions;
+import io.quorate.lease.Contender;
+import io.quorate.samples.support.BackendArgument;
+import io.quorate.spi.Backend;
+import java.time.Duration;
+import java.util.Optional;
+
+/** A client that takes no part in an election, and sends its requests to whichever instance leads. */
+public final class LeaderAddress {
+
+    private LeaderAddress() {}
+
+    /**
+     * Lets an instance lead under an address, and another client find it.
+     *
+     * @param args the URI of a backend, such as {@code zookeeper://localhost:2181/samples}, or nothing for a quorum in
+     *     this process
+     */
+    public static void main(String[] args) throws InterruptedException {
+        try (Backend backend = BackendArgument.create(args);
+                Quorate primary = Quorate.open(backend);
+                Quorate caller = Quorate.open(backend)) {
+            lead(primary);
+            call(caller);
+        }
+    }
+
+    private static void lead(Quorate quorate) {
+        LeaderLatchOptions options =
+                LeaderLatchOptions.builder().address("10.0.0.7:8080").build();
+        quorate.leaderLatch("billing", options).start();
+    }
+
+    private static void call(Quorate quorate) throws InterruptedException {
+        try (Watcher<Optional<Contender>> billing = quorate.watchLeader("billing")) {
+            Contender leader =
+                    billing.await(Optional::isPresent, Duration.ofSeconds(10)).orElseThrow();
+            System.out.println("Sends the invoice to " + leader.address().orElse("no address"));
+        }
+    }
+}

@@ -1,0 +1,39 @@
+package io.quorate.samples.quorum;
+
+import io.quorate.Quorate;
+import io.quorate.QuorateOptions;
+import io.quorate.embedded.EnsembleMember;
+import io.quorate.embedded.MemberOptions;
+import io.quorate.lease.LockLease;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** One of three or five instances of an application that form their own quorum. */
+public final class MemberInstance {
+
+    private MemberInstance() {}
+
+    /** Runs the instance whose properties are in a file. */
+    public static void main(String[] args) throws IOException, InterruptedException {
+        MemberOptions config = MemberOptions.load(Path.of(args.length == 0 ? "quorate.properties" : args[0]));
+        try (EnsembleMember member = EnsembleMember.of(config).start()) {
+            if (!member.awaitServing(Duration.ofMinutes(10))) {
+                throw new IllegalStateException("no quorum: " + member.status());
+            }
+            // After this time, the locks of a killed instance are free again.
+            QuorateOptions options = QuorateOptions.builder()
+                    .sessionTimeout(Duration.ofSeconds(5))
+                    .build();
+            try (Quorate quorate = Quorate.open(member.backend(), options)) {
+                work(quorate);
+            }
+        }
+    }
+
+    private static void work(Quorate quorate) throws InterruptedException {
+        try (LockLease lease = quorate.lock("report").acquire()) {
+            System.out.println("Writes the report under token " + lease.token());
+        }
+    }
+}

@@ -1,0 +1,27 @@
+package io.quorate.samples.quorum;
+
+import io.quorate.embedded.EmbeddedEnsemble;
+import io.quorate.embedded.ZooKeeperPort;
+import java.nio.charset.StandardCharsets;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.retry.RetryNTimes;
+
+/** Lets Curator use three members in this process, and stops their leader. No ZooKeeper server runs. */
+public final class UnmodifiedClient {
+
+    private UnmodifiedClient() {}
+
+    /** Runs the sample. */
+    public static void main(String[] args) throws Exception {
+        try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.inMemory(3).start();
+                ZooKeeperPort port = ensemble.openZooKeeperPort();
+                CuratorFramework client =
+                        CuratorFrameworkFactory.newClient(port.connectString(), new RetryNTimes(100, 20))) {
+            client.start();
+            client.create().forPath("/greeting", "Hello".getBytes(StandardCharsets.UTF_8));
+            ensemble.kill(ensemble.leader().orElseThrow());
+            System.out.println(new String(client.getData().forPath("/greeting"), StandardCharsets.UTF_8));
+        }
+    }
+}
