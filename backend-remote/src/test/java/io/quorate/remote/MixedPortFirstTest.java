@@ -1,0 +1,15 @@
+package io.quorate.remote;
+
+import io.quorate.lock.testing.LockContract;
+import io.quorate.spi.testing.BackendContract;
+import org.junit.jupiter.api.Nested;
+
+/** The contracts on an embedded ensemble, where the first client of each test comes over the ZooKeeper port. */
+final class MixedPortFirstTest {
+
+    @Nested
+    final class BackendSuite extends BackendContract implements OnPortClientFirst {}
+
+    @Nested
+    final class PortOnlyLockSuite extends LockContract implements OnPort {}
+}
