@@ -1,22 +1,18 @@
 package io.quorate;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.barrier.DistributedBarrier;
 import io.quorate.barrier.DistributedLatch;
 import io.quorate.barrier.EntryLatch;
 import io.quorate.barrier.QueueBarrier;
-import io.quorate.breaker.BreakerProjection;
-import io.quorate.breaker.BreakerSnapshot;
 import io.quorate.breaker.Breakers;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreakerOptions;
 import io.quorate.client.ClientLifecycle;
-import io.quorate.client.SessionSource;
-import io.quorate.config.ConfigKeys;
 import io.quorate.config.ConfigOptions;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigWatcher;
-import io.quorate.config.ContentProjection;
-import io.quorate.config.InstancesProjection;
 import io.quorate.config.LiveConfig;
 import io.quorate.config.TreePublisher;
 import io.quorate.discovery.BalancerOptions;
@@ -46,7 +42,6 @@ import io.quorate.leader.QueueLeaderLatch;
 import io.quorate.lease.Acquirable;
 import io.quorate.lease.Contender;
 import io.quorate.lease.LockLease;
-import io.quorate.lease.QueueView;
 import io.quorate.lock.DistributedLock;
 import io.quorate.lock.DistributedReadWriteLock;
 import io.quorate.lock.DistributedSemaphore;
@@ -54,13 +49,11 @@ import io.quorate.lock.LockOptions;
 import io.quorate.lock.QueueLock;
 import io.quorate.lock.QueueReadWriteLock;
 import io.quorate.lock.QueueSemaphore;
-import io.quorate.lock.QueuesProjection;
 import io.quorate.lock.SemaphoreOptions;
 import io.quorate.queue.TaskKeys;
 import io.quorate.queue.TaskQueue;
 import io.quorate.queue.TaskQueueOptions;
 import io.quorate.queue.TaskQueues;
-import io.quorate.recipe.Failures;
 import io.quorate.recipe.Projection;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeHost;
@@ -73,23 +66,25 @@ import io.quorate.shard.ShardMapProjection;
 import io.quorate.shard.ShardOptions;
 import io.quorate.shard.ShardOwner;
 import io.quorate.spi.Backend;
-import io.quorate.spi.BackendView;
 import io.quorate.spi.Backends;
-import io.quorate.spi.OpenSession;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
+import io.quorate.spi.SessionOptions;
 import io.quorate.value.AtomicValue;
 import io.quorate.value.DistributedAtomicLong;
 import io.quorate.value.IdGenerator;
 import io.quorate.value.SharedValues;
 import io.quorate.value.ValueCodec;
+import java.time.Duration;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
 
 /**
  * A client of a backend: the one entry point to all recipes.
@@ -107,7 +102,7 @@ public final class Quorate implements RecipeHost, AutoCloseable {
 
     private final ClientLifecycle lifecycle;
     private final RecipeContext context;
-    private final SessionSource sessions;
+    private final Admin admin;
     private final Breakers breakers;
     private final SharedValues values;
     private final TaskQueues taskQueues;
@@ -117,95 +112,38 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     private Quorate(ClientLifecycle lifecycle) {
         this.lifecycle = lifecycle;
         this.context = lifecycle.context();
-        this.sessions = lifecycle.sessions();
+        this.admin = new Admin(context, lifecycle.adminRequests());
         this.breakers = new Breakers(context);
         this.values = new SharedValues(context);
         this.taskQueues = new TaskQueues(context);
     }
 
     /**
-     * Opens a client on the backend that a URI names, with default options. See {@link #open(String, QuorateOptions)}.
+     * Opens a client with default settings on the backend that a URI names. See {@link Builder#open(String)}.
      *
      * @throws InterruptedException if the thread is interrupted while it waits
      */
     public static Quorate open(String uri) throws InterruptedException {
-        return open(uri, QuorateOptions.builder().build());
+        return builder().open(uri);
     }
 
     /**
-     * Opens a client on the backend that a URI names. The backend is closed with the client.
-     *
-     * <p>Each call with {@code embedded:} makes a quorum in this process for this client alone: two such clients do not
-     * exclude each other. Clients that are to share one are opened on backends of one ensemble, by
-     * {@link #open(Backend, QuorateOptions)}.
-     *
-     * @param uri for example {@code zookeeper://host1:2181,host2:2181/namespace}, or {@code embedded:}
-     * @throws IllegalArgumentException if the URI is malformed or its backend is not on the class path
-     * @throws BackendUnavailableException if no session could be opened within the connection timeout of the backend
-     * @throws InterruptedException if the thread is interrupted while it waits
-     */
-    public static Quorate open(String uri, QuorateOptions options) throws InterruptedException {
-        Quorate quorate = openLazily(uri, options);
-        return quorate.lifecycle.open(quorate);
-    }
-
-    /**
-     * Opens a client on a backend, with default options. See {@link #open(Backend, QuorateOptions)}.
+     * Opens a client with default settings on a backend. See {@link Builder#open(Backend)}.
      *
      * @throws InterruptedException if the thread is interrupted while it waits
      */
     public static Quorate open(Backend backend) throws InterruptedException {
-        return open(backend, QuorateOptions.builder().build());
+        return builder().open(backend);
     }
 
-    /**
-     * Opens a client on a backend, which stays the caller's to close.
-     *
-     * @throws IllegalArgumentException if the backend does not grant the session timeout
-     * @throws BackendUnavailableException if no session could be opened within the connection timeout of the backend
-     * @throws InterruptedException if the thread is interrupted while it waits
-     */
-    public static Quorate open(Backend backend, QuorateOptions options) throws InterruptedException {
-        Quorate quorate = openLazily(backend, options);
-        return quorate.lifecycle.open(quorate);
+    /** Returns a builder for a client with other settings than the defaults, or one that does not wait to open. */
+    public static Builder builder() {
+        return new Builder();
     }
 
-    /** Opens a client on a backend without blocking. The future completes on the event loop of the first session. */
-    public static CompletableFuture<Quorate> openAsync(Backend backend, QuorateOptions options) {
-        Quorate quorate = openLazily(backend, options);
-        return quorate.lifecycle.openAsync(quorate);
-    }
-
-    /**
-     * Creates a client without waiting for the backend, which need not be up: the first operation opens the session. A
-     * watcher of a configuration keeps trying and meanwhile runs on its last good file; everything else fails with
-     * {@link BackendUnavailableException} until the backend can be reached. The backend is closed with the client.
-     *
-     * @throws IllegalArgumentException if the URI is malformed or its backend is not on the class path
-     */
-    public static Quorate openLazily(String uri, QuorateOptions options) {
-        Backend backend = Backends.create(uri);
-        try {
-            return new Quorate(new ClientLifecycle(backend, true, settings(options)));
-        } catch (Throwable e) {
-            backend.close();
-            throw e;
-        }
-    }
-
-    /**
-     * Creates a client without waiting for the backend, which stays the caller's to close. See
-     * {@link #openLazily(String, QuorateOptions)}.
-     *
-     * @throws IllegalArgumentException if the backend does not grant the session timeout
-     */
-    public static Quorate openLazily(Backend backend, QuorateOptions options) {
-        return new Quorate(new ClientLifecycle(backend, false, settings(options)));
-    }
-
-    private static ClientLifecycle.Settings settings(QuorateOptions options) {
-        return new ClientLifecycle.Settings(
-                options.sessionOptions(), options.operationTimeout(), options.callbackExecutor(), options.listener());
+    /** Returns the operations for operators and their tools. */
+    public Admin admin() {
+        return admin;
     }
 
     /** Returns the services of this client for recipes. You need them only to write a recipe of your own. */
@@ -622,42 +560,6 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Takes the place of a holder, a waiter or a leader away, and waits at most for the operation timeout. For
-     * operators.
-     *
-     * <p>The next client in the queue gets the lock at once. The evicted one learns of its loss within milliseconds,
-     * but until then it may go on working: only guards and fencing tokens stop its writes. If it still answers,
-     * {@linkplain io.quorate.lease.Contended#requestRevocation ask it to let go} first.
-     *
-     * @param contender from a view of the queue, such as {@code lock("orders").view()}
-     * @return false if it had left before
-     * @throws OutcomeUnknownException if the time was over, and it may have happened
-     * @throws InterruptedException if the thread is interrupted while it waits; it may have happened
-     */
-    public boolean evict(Contender contender) throws InterruptedException {
-        return context.awaitChange(
-                "evicting " + contender.owner(), "it does no harm to try again", () -> evicting(contender));
-    }
-
-    /**
-     * Takes a place in a queue away without blocking, as {@link #evict} does. The future completes on the callback
-     * executor.
-     */
-    public CompletableFuture<Boolean> evictAsync(Contender contender) {
-        return context.onCallbackExecutor(evicting(contender));
-    }
-
-    private CompletableFuture<Boolean> evicting(Contender contender) {
-        Commit removal = Commit.builder().delete(contender.ticket()).build();
-        return context.call(session -> session.commit(removal))
-                .thenApply(result -> true)
-                .exceptionallyCompose(
-                        failure -> CommitFailedException.Reason.NO_SUCH_KEY.isReasonOf(Failures.cause(failure))
-                                ? CompletableFuture.completedFuture(false)
-                                : CompletableFuture.failedFuture(failure));
-    }
-
-    /**
      * Reads the latest value of a key, and waits at most for the operation timeout.
      *
      * @throws TimeoutExceededException if the time was over
@@ -682,182 +584,6 @@ public final class Quorate implements RecipeHost, AutoCloseable {
      */
     public Watcher<SortedMap<Key, Entry>> watch(Key key) {
         return context.watch("entries below", key.toString(), key, Projection.entries());
-    }
-
-    /**
-     * Describes the members or servers of the backend, and waits at most for the operation timeout. An unavailable
-     * backend is an answer, not a failure.
-     *
-     * @throws TimeoutExceededException if the time was over
-     * @throws InterruptedException if the thread is interrupted while it waits
-     */
-    public BackendView describe() throws InterruptedException {
-        return context.await("the description of the backend", sessions::describe);
-    }
-
-    /**
-     * Describes the members or servers of the backend without blocking. The future completes on the callback executor.
-     */
-    public CompletableFuture<BackendView> describeAsync() {
-        return context.onCallbackExecutor(sessions.describe());
-    }
-
-    /**
-     * Lists the names of all recipes on the backend and namespace of this client, and waits at most for the operation
-     * timeout. For tools and operators: it takes several requests, and more if many names have a slash.
-     *
-     * @throws TimeoutExceededException if the time was over
-     * @throws InterruptedException if the thread is interrupted while it waits
-     */
-    public Catalog catalog() throws InterruptedException {
-        return context.await("the catalog", this::scan);
-    }
-
-    /**
-     * Lists the names of all recipes without blocking, as {@link #catalog()} does. The future completes on the callback
-     * executor.
-     */
-    public CompletableFuture<Catalog> catalogAsync() {
-        return context.onCallbackExecutor(scan());
-    }
-
-    private CompletableFuture<Catalog> scan() {
-        return context.call(session -> new CatalogScan(session, CatalogScan.LIMIT).run());
-    }
-
-    /**
-     * Watches the holders and waiters of all locks, all read-write locks, all semaphores or all leaderships. The state
-     * maps the names of those that a client holds or waits for. For tools: the backend reports each acquisition and
-     * each release while the watcher is open.
-     *
-     * <p>Scheduled jobs have a queue as well: the holder is the instance that starts the next run, and the waiters are
-     * the others.
-     *
-     * @throws IllegalArgumentException if the kind has no queue of holders and waiters
-     * @throws SessionClosedException if this client is closed
-     */
-    public Watcher<SortedMap<String, QueueView>> watchQueues(Catalog.Kind kind) {
-        context.ensureOpen();
-        return switch (kind) {
-            case LOCK -> watchQueues(QueueKeys.LOCKS, QueuesProjection.exclusive(QueueKeys.LOCKS));
-            case READ_WRITE_LOCK ->
-                watchQueues(QueueKeys.READ_WRITE_LOCKS, QueuesProjection.readWrite(QueueKeys.READ_WRITE_LOCKS));
-            case SEMAPHORE ->
-                watchQueues(
-                        QueueKeys.ALL_SEMAPHORES,
-                        QueuesProjection.semaphores(QueueKeys.SEMAPHORES, QueueKeys.SEMAPHORE_PERMITS));
-            case LEADERSHIP -> watchQueues(QueueKeys.LEADERS, QueuesProjection.exclusive(QueueKeys.LEADERS));
-            case JOB -> watchQueues(QueueKeys.JOBS, QueuesProjection.exclusive(QueueKeys.JOBS));
-            default -> throw new IllegalArgumentException(kind + " has no queue of holders and waiters");
-        };
-    }
-
-    private Watcher<SortedMap<String, QueueView>> watchQueues(Key root, QueuesProjection projection) {
-        return context.watch("queues below", root.toString(), root, projection);
-    }
-
-    /**
-     * Watches what the instances of each circuit breaker share: its state, and the calls of each instance. The state
-     * maps the names of the breakers that were ever open or have calls. For tools, which need no breaker of their own.
-     *
-     * @throws SessionClosedException if this client is closed
-     */
-    public Watcher<SortedMap<String, BreakerSnapshot>> watchCircuitBreakers() {
-        return watchAll("circuit breakers", Breakers.ROOT, BreakerProjection::new);
-    }
-
-    /**
-     * Watches all scheduled jobs by their names, without taking part in them. For tools.
-     *
-     * @throws SessionClosedException if this client is closed
-     */
-    public Watcher<SortedMap<String, JobSnapshot>> watchJobs() {
-        return watchAll("scheduled jobs", QueueKeys.JOB_ENTRIES, entry -> new JobProjection());
-    }
-
-    /**
-     * Watches all groups that have members, by their names. For tools.
-     *
-     * @throws SessionClosedException if this client is closed
-     */
-    public Watcher<SortedMap<String, GroupSnapshot>> watchGroups() {
-        return watchAll("groups", QueueKeys.GROUPS, GroupProjection::new);
-    }
-
-    /**
-     * Watches which instance owns which shard of all services with shards, by their names. For tools.
-     *
-     * @throws SessionClosedException if this client is closed
-     */
-    public Watcher<SortedMap<String, ShardMap>> watchShards() {
-        return watchAll("shards", QueueKeys.SHARDS, root -> new ShardMapProjection(new ShardKeys(root)));
-    }
-
-    /**
-     * Watches the contents of all published configurations by their names. For tools.
-     *
-     * @throws SessionClosedException if this client is closed
-     */
-    public Watcher<SortedMap<String, ConfigPublisher.Content>> watchConfigs() {
-        return watchAll("configurations", ConfigKeys.CONFIGURATIONS, ContentProjection::new);
-    }
-
-    /**
-     * Watches which instance runs which revision of all configurations, by the names of the configurations. For tools.
-     *
-     * @throws SessionClosedException if this client is closed
-     */
-    public Watcher<SortedMap<String, List<ConfigPublisher.Status.Instance>>> watchConfigInstances() {
-        return watchAll("instances of configurations", ConfigKeys.STATUSES, root -> new InstancesProjection());
-    }
-
-    private <T> Watcher<SortedMap<String, T>> watchAll(
-            String what, Key recipes, Function<Key, Projection<T>> projectionOfOne) {
-        return context.watch("all " + what, recipes.toString(), recipes, Projection.byName(recipes, projectionOfOne));
-    }
-
-    /**
-     * Lists the open sessions of all clients with the entries that they own, and waits at most for the operation
-     * timeout. For tools and operators: it reads all entries of the namespace. On ZooKeeper, a session without entries
-     * is missing, and timeouts are not known.
-     *
-     * @throws TimeoutExceededException if the time was over
-     * @throws InterruptedException if the thread is interrupted while it waits
-     */
-    public List<OpenSession> sessions() throws InterruptedException {
-        return context.await("the list of sessions", sessions::allSessions);
-    }
-
-    /**
-     * Lists the open sessions without blocking, as {@link #sessions()} does. The future completes on the callback
-     * executor.
-     */
-    public CompletableFuture<List<OpenSession>> sessionsAsync() {
-        return context.onCallbackExecutor(sessions.allSessions());
-    }
-
-    /**
-     * Ends the session of any client, which loses all that it owns, and waits at most for the operation timeout. Does
-     * nothing if the session has ended. For operators.
-     *
-     * <p>The client learns of it within milliseconds and continues with a new session. Until then it may go on working,
-     * as after {@link #evict}.
-     *
-     * @throws UnsupportedOperationException if the backend does not support this, as ZooKeeper
-     * @throws OutcomeUnknownException if the time was over, and it may have happened
-     * @throws InterruptedException if the thread is interrupted while it waits; it may have happened
-     */
-    public void endSession(SessionId session) throws InterruptedException {
-        context.awaitChange(
-                "ending session " + session, "it does no harm to try again", () -> sessions.endSession(session));
-    }
-
-    /**
-     * Ends the session of any client without blocking, as {@link #endSession} does. The future completes on the
-     * callback executor.
-     */
-    public CompletableFuture<Void> endSessionAsync(SessionId session) {
-        return context.onCallbackExecutor(sessions.endSession(session));
     }
 
     /**
@@ -887,5 +613,147 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     @Override
     public void close() {
         lifecycle.close();
+    }
+
+    /**
+     * Collects the settings of a client and opens it. A builder may open several clients. Not thread-safe.
+     *
+     * <p>A setter throws {@link IllegalArgumentException} if its value is out of range.
+     */
+    public static final class Builder {
+
+        private SessionOptions session =
+                SessionOptions.builder("pid-" + ProcessHandle.current().pid()).build();
+        private Duration operationTimeout = Duration.ofSeconds(10);
+        private Optional<Executor> callbackExecutor = Optional.empty();
+        private final Set<QuorateListener> listeners = new LinkedHashSet<>();
+
+        private Builder() {}
+
+        /**
+         * Sets the name of the client, as people see it in the queue of a lock: 1 to 128 characters without control
+         * characters. The default contains the process id only, which is the same in many containers; set the name of
+         * the instance to tell them apart.
+         */
+        public Builder ownerName(String name) {
+            session =
+                    session.toBuilder().ownerName(requireNonNull(name, "name")).build();
+            return this;
+        }
+
+        /**
+         * Sets how long the backend keeps what the client owns without a sign of life; positive. The default is 15
+         * seconds.
+         */
+        public Builder sessionTimeout(Duration timeout) {
+            session = session.toBuilder()
+                    .timeout(requireNonNull(timeout, "timeout"))
+                    .build();
+            return this;
+        }
+
+        /**
+         * Sets how long a blocking operation without a timeout of its own waits for the backend; positive. The default
+         * is 10 seconds.
+         */
+        public Builder operationTimeout(Duration timeout) {
+            if (timeout.isNegative() || timeout.isZero()) {
+                throw new IllegalArgumentException("the operation timeout must be positive, but is " + timeout);
+            }
+            operationTimeout = timeout;
+            return this;
+        }
+
+        /** Sets the key below which all keys of the client live. By default there is none. */
+        public Builder namespace(Key namespace) {
+            session = session.toBuilder()
+                    .namespace(requireNonNull(namespace, "namespace"))
+                    .build();
+            return this;
+        }
+
+        /**
+         * Sets the executor that runs callbacks and completes the futures of recipes. The client never shuts it down.
+         * By default the client uses daemon threads of its own.
+         */
+        public Builder callbackExecutor(Executor executor) {
+            callbackExecutor = Optional.of(executor);
+            return this;
+        }
+
+        /** Adds a listener for the events of the client, for metrics and logs. Each listener receives an event once. */
+        public Builder listener(QuorateListener listener) {
+            listeners.add(requireNonNull(listener, "listener"));
+            return this;
+        }
+
+        /**
+         * Opens a client on the backend that a URI names. The backend is closed with the client.
+         *
+         * <p>Each call with {@code embedded:} makes a quorum in this process for this client alone: two such clients do
+         * not exclude each other. To share a quorum, {@linkplain #open(Backend) open} them on backends of one ensemble.
+         *
+         * @param uri for example {@code zookeeper://host1:2181,host2:2181/namespace}, or {@code embedded:}
+         * @throws IllegalArgumentException if the URI is malformed or its backend is not on the class path
+         * @throws BackendUnavailableException if no session opens within the connection timeout of the backend
+         * @throws InterruptedException if the thread is interrupted while it waits
+         */
+        public Quorate open(String uri) throws InterruptedException {
+            Quorate quorate = openLazily(uri);
+            return quorate.lifecycle.open(quorate);
+        }
+
+        /**
+         * Opens a client on a backend, which stays the caller's to close.
+         *
+         * @throws IllegalArgumentException if the backend does not grant the session timeout
+         * @throws BackendUnavailableException if no session opens within the connection timeout of the backend
+         * @throws InterruptedException if the thread is interrupted while it waits
+         */
+        public Quorate open(Backend backend) throws InterruptedException {
+            Quorate quorate = openLazily(backend);
+            return quorate.lifecycle.open(quorate);
+        }
+
+        /**
+         * Opens a client as {@link #open(Backend)} does, without blocking. The future completes on the event loop of
+         * the first session.
+         */
+        public CompletableFuture<Quorate> openAsync(Backend backend) {
+            Quorate quorate = openLazily(backend);
+            return quorate.lifecycle.openAsync(quorate);
+        }
+
+        /**
+         * Creates a client without waiting for the backend, which need not be up: the first operation opens the
+         * session. A watcher of a configuration keeps trying and meanwhile runs on its last good file; everything else
+         * fails with {@link BackendUnavailableException} until the backend can be reached. The backend is closed with
+         * the client.
+         *
+         * @throws IllegalArgumentException if the URI is malformed or its backend is not on the class path
+         */
+        public Quorate openLazily(String uri) {
+            Backend backend = Backends.create(uri);
+            try {
+                return new Quorate(new ClientLifecycle(backend, true, settings()));
+            } catch (Throwable e) {
+                backend.close();
+                throw e;
+            }
+        }
+
+        /**
+         * Creates a client without waiting for the backend, which stays the caller's to close. See
+         * {@link #openLazily(String)}.
+         *
+         * @throws IllegalArgumentException if the backend does not grant the session timeout
+         */
+        public Quorate openLazily(Backend backend) {
+            return new Quorate(new ClientLifecycle(backend, false, settings()));
+        }
+
+        private ClientLifecycle.Settings settings() {
+            return new ClientLifecycle.Settings(session, operationTimeout, callbackExecutor, List.copyOf(listeners));
+        }
     }
 }

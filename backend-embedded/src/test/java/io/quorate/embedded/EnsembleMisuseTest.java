@@ -11,7 +11,6 @@ import io.quorate.Commit;
 import io.quorate.CommitResult;
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.SessionClosedException;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.embedded.log.Disk;
@@ -106,8 +105,7 @@ final class EnsembleMisuseTest {
             assertThatExceptionOfType(BackendUnavailableException.class)
                     .isThrownBy(() -> Quorate.open(backend))
                     .withMessageContaining("no member of the ensemble runs in this process yet; start it");
-            try (Quorate lazy =
-                    Quorate.openLazily(backend, QuorateOptions.builder().build())) {
+            try (Quorate lazy = Quorate.builder().openLazily(backend)) {
                 assertThatExceptionOfType(BackendUnavailableException.class)
                         .isThrownBy(() -> lazy.get(Key.of("/a")))
                         .withMessageContaining("start it");

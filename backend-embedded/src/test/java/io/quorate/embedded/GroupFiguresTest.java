@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Bytes;
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.Watcher;
 import io.quorate.group.GroupSnapshot;
 import io.quorate.group.Membership;
@@ -27,12 +26,10 @@ class GroupFiguresTest {
                         .connectionTimeout(Duration.ofSeconds(30))
                         .build())
                 .start()) {
-            QuorateOptions options = QuorateOptions.builder()
-                    .sessionTimeout(Duration.ofSeconds(60))
-                    .build();
+            Quorate.Builder options = Quorate.builder().sessionTimeout(Duration.ofSeconds(60));
             List<CompletableFuture<Quorate>> opening = new ArrayList<>();
             for (int i = 0; i < MEMBERS; i++) {
-                opening.add(Quorate.openAsync(ensemble.backend(), options));
+                opening.add(options.openAsync(ensemble.backend()));
             }
             List<Watcher<GroupSnapshot>> watchers = new ArrayList<>();
             for (CompletableFuture<Quorate> client : opening) {

@@ -30,8 +30,8 @@ final class ManyLocksTest extends RecipeContract implements OnOneMember {
         eventually(() -> fixture().audit().watches() == LOCKS, "each lock is watched");
 
         LockLease evicted = await(client.lock("one-more").acquireAsync());
-        await(other.evictAsync(
-                await(other.lock("one-more").viewAsync()).holders().get(0)));
+        await(other.admin()
+                .evict(await(other.lock("one-more").viewAsync()).holders().get(0)));
         LockLease successor = await(other.lock("one-more").acquireAsync());
         eventually(() -> !evicted.isHeld(), "the holder notices its eviction");
 

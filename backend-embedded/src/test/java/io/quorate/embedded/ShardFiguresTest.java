@@ -3,7 +3,6 @@ package io.quorate.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.embedded.session.ClientSession;
 import io.quorate.embedded.session.Interference;
 import io.quorate.shard.ShardOptions;
@@ -47,12 +46,8 @@ class ShardFiguresTest {
     }
 
     private Quorate open(String name, Duration sessionTimeout) throws InterruptedException {
-        Quorate client = Quorate.open(
-                ensemble.backend(),
-                QuorateOptions.builder()
-                        .ownerName(name)
-                        .sessionTimeout(sessionTimeout)
-                        .build());
+        Quorate client =
+                Quorate.builder().ownerName(name).sessionTimeout(sessionTimeout).open(ensemble.backend());
         clients.add(client);
         return client;
     }

@@ -3,7 +3,6 @@ package io.quorate.remote;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.leader.LeaderLatchOptions;
 import io.quorate.leader.Leadership;
@@ -93,9 +92,9 @@ final class LeaderExpiryTest {
     }
 
     private static Quorate client(String connectString, Duration sessionTimeout) throws InterruptedException {
-        return Quorate.open(
-                "zookeeper://" + connectString + "?minSessionTimeout=500ms&connectionTimeout=5s",
-                QuorateOptions.builder().sessionTimeout(sessionTimeout).build());
+        return Quorate.builder()
+                .sessionTimeout(sessionTimeout)
+                .open("zookeeper://" + connectString + "?minSessionTimeout=500ms&connectionTimeout=5s");
     }
 
     /** The same, for comparison, with a latch that gives up when Curator reports that the session is lost. */

@@ -9,7 +9,6 @@ import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.TimeoutExceededException;
 import io.quorate.lease.LockLease;
 import io.quorate.lock.DistributedLock;
@@ -83,12 +82,10 @@ final class LockDeadlinesTest {
     }
 
     private static Quorate client(String connectString) throws InterruptedException {
-        return Quorate.open(
-                "zookeeper://" + connectString,
-                QuorateOptions.builder()
-                        .sessionTimeout(Duration.ofSeconds(20))
-                        .operationTimeout(LIMIT)
-                        .build());
+        return Quorate.builder()
+                .sessionTimeout(Duration.ofSeconds(20))
+                .operationTimeout(LIMIT)
+                .open("zookeeper://" + connectString);
     }
 
     @AfterEach

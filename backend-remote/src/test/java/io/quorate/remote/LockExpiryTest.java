@@ -9,7 +9,6 @@ import io.quorate.CommitFailedException;
 import io.quorate.Key;
 import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.lease.FencingGate;
 import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.lease.LockLease;
@@ -119,9 +118,9 @@ final class LockExpiryTest {
     }
 
     private static Quorate client(String connectString, Duration sessionTimeout) throws InterruptedException {
-        return Quorate.open(
-                "zookeeper://" + connectString + "?minSessionTimeout=500ms&connectionTimeout=5s",
-                QuorateOptions.builder().sessionTimeout(sessionTimeout).build());
+        return Quorate.builder()
+                .sessionTimeout(sessionTimeout)
+                .open("zookeeper://" + connectString + "?minSessionTimeout=500ms&connectionTimeout=5s");
     }
 
     /**

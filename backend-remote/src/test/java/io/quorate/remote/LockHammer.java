@@ -9,7 +9,6 @@ import io.quorate.Key;
 import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
 import io.quorate.QuorateException;
-import io.quorate.QuorateOptions;
 import io.quorate.lease.FencingGate;
 import io.quorate.lease.LockLease;
 import io.quorate.spi.Listing;
@@ -59,13 +58,10 @@ final class LockHammer implements AutoCloseable {
     }
 
     static LockHammer open(String uri, int threadsPerClient) throws InterruptedException {
-        QuorateOptions options = QuorateOptions.builder()
-                .sessionTimeout(Duration.ofSeconds(15))
-                .operationTimeout(PATIENCE)
-                .build();
-        LockHammer hammer = new LockHammer(List.of(
-                Quorate.open(uri, options.toBuilder().ownerName("a").build()),
-                Quorate.open(uri, options.toBuilder().ownerName("b").build())));
+        Quorate.Builder options =
+                Quorate.builder().sessionTimeout(Duration.ofSeconds(15)).operationTimeout(PATIENCE);
+        LockHammer hammer = new LockHammer(
+                List.of(options.ownerName("a").open(uri), options.ownerName("b").open(uri)));
         hammer.start(threadsPerClient);
         return hammer;
     }

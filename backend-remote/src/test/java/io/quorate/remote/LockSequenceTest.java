@@ -3,7 +3,6 @@ package io.quorate.remote;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.lease.LockLease;
 import io.quorate.lock.DistributedLock;
 import io.quorate.remote.testing.ZooKeeperServers;
@@ -47,9 +46,7 @@ final class LockSequenceTest {
     }
 
     private Quorate client(String owner) throws InterruptedException {
-        return Quorate.open(
-                "zookeeper://" + servers.connectString(),
-                QuorateOptions.builder().ownerName(owner).build());
+        return Quorate.builder().ownerName(owner).open("zookeeper://" + servers.connectString());
     }
 
     private DistributedLock lock(int index) {

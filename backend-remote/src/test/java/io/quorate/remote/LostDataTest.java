@@ -3,7 +3,6 @@ package io.quorate.remote;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.lease.LockLease;
 import io.quorate.remote.testing.ZooKeeperServers;
 import io.quorate.spi.Session;
@@ -46,9 +45,8 @@ final class LostDataTest {
     @EnumSource(Return.class)
     void clientContinuesAfterTheServersLostData(Return returning) throws Exception {
         Path before = stoppedCopy();
-        try (Quorate client = Quorate.open(
-                "zookeeper://" + servers.connectString(),
-                QuorateOptions.builder().sessionTimeout(SESSION).build())) {
+        try (Quorate client =
+                Quorate.builder().sessionTimeout(SESSION).open("zookeeper://" + servers.connectString())) {
             LockLease lost = client.lock("orders").acquire();
             Path during = stoppedCopy();
             Session session = client.session().join();

@@ -11,7 +11,6 @@ import io.quorate.CommitFailedException;
 import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.lease.LockLease;
 import io.quorate.remote.ZooKeeperOptions.Authentication;
 import io.quorate.remote.ZooKeeperOptions.Secret;
@@ -295,12 +294,10 @@ final class ZooKeeperOperatorTest {
     }
 
     private Quorate quorate(ZooKeeperBackend backend, String owner) throws InterruptedException {
-        Quorate client = Quorate.open(
-                backend,
-                QuorateOptions.builder()
-                        .ownerName(owner)
-                        .sessionTimeout(Duration.ofSeconds(5))
-                        .build());
+        Quorate client = Quorate.builder()
+                .ownerName(owner)
+                .sessionTimeout(Duration.ofSeconds(5))
+                .open(backend);
         closing.add(client);
         return client;
     }

@@ -2,7 +2,6 @@ package io.quorate.benchmarks;
 
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.embedded.EmbeddedEnsemble;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -31,8 +30,7 @@ public class BreakerBenchmark {
     @State(Scope.Benchmark)
     public static class Shared {
         private final EmbeddedEnsemble ensemble = EmbeddedEnsemble.inMemory(1).start();
-        private final Quorate quorate =
-                Quorate.openLazily(ensemble.backend(), QuorateOptions.builder().build());
+        private final Quorate quorate = Quorate.builder().openLazily(ensemble.backend());
         private final io.quorate.breaker.CircuitBreaker breaker = quorate.circuitBreaker("bench");
 
         /** Fails the run if the breaker was not connected: then something else was measured. */

@@ -10,6 +10,7 @@ import io.quorate.spi.EventLoop;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -30,7 +31,7 @@ public final class ClientLifecycle {
             SessionOptions session,
             Duration operationTimeout,
             Optional<Executor> callbackExecutor,
-            Optional<QuorateListener> listener) {}
+            List<QuorateListener> listeners) {}
 
     private final SessionSource sessions;
     private final RecipeContext context;
@@ -52,9 +53,9 @@ public final class ClientLifecycle {
         this.threads = new CallbackThreads(settings.session().ownerName(), this::scheduleWithoutThread);
         Executor chosen = settings.callbackExecutor().orElse(threads.callbacks());
         CallbackExecutor callbacks = new RetryingExecutor(chosen, this::scheduleWithoutThread);
-        Events events = settings.listener()
-                .map(listener -> Events.to(listener, callbacks))
-                .orElse(Events.NONE);
+        Events events = settings.listeners().isEmpty()
+                ? Events.NONE
+                : Events.to(new ListenerChain(settings.listeners()), callbacks);
         // An event loop of the user's decides what time it is, as that of a simulation does.
         EventLoop time = chosen instanceof EventLoop eventLoop ? eventLoop : null;
         this.delays = time != null ? time::schedule : threads::schedule;
@@ -77,9 +78,9 @@ public final class ClientLifecycle {
         return context;
     }
 
-    /** Returns the sessions, for the requests of operators. */
-    public SessionSource sessions() {
-        return sessions;
+    /** Returns the services for operators. */
+    public AdminRequests adminRequests() {
+        return new AdminRequests(context, sessions);
     }
 
     /** Opens the first session, waits for it, and returns the client. Closes it if that fails. */

@@ -42,7 +42,7 @@ public interface Backend extends AutoCloseable {
     /**
      * Returns the open sessions of all clients that the backend knows, for display and without their entries. A backend
      * that does not know them, or cannot reach its servers at the moment, returns none.
-     * {@link io.quorate.Quorate#sessions()} adds the sessions that own entries.
+     * {@link io.quorate.Admin#sessions()} adds the sessions that own entries.
      */
     default CompletableFuture<List<OpenSession>> sessions() {
         return CompletableFuture.completedFuture(List.of());

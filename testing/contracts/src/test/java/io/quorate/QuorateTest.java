@@ -68,11 +68,9 @@ final class QuorateTest {
     @SuppressWarnings("NullAway") // The test is about callers whose build does not check that.
     void nullIsRefusedByTheCallThatPassesIt() {
         ModelFixture model = new ModelFixture(1, Duration.ZERO);
-        Quorate client = Quorate.openLazily(
-                model.backend(),
-                QuorateOptions.builder()
-                        .callbackExecutor(model.time().newEventLoop("callbacks"))
-                        .build());
+        Quorate client = Quorate.builder()
+                .callbackExecutor(model.time().newEventLoop("callbacks"))
+                .openLazily(model.backend());
         LockLease lease = model.await(client.lock("a").acquireAsync());
         WriteLease writer = model.await(client.readWriteLock("a").writeLock().acquireAsync());
         LockLease several = model.await(client.multiLock(List.of("b", "c")).acquireAsync());
@@ -102,15 +100,13 @@ final class QuorateTest {
         ModelFixture model = new ModelFixture(1, Duration.ZERO);
         Executor callbacks = model.time().newEventLoop("callbacks");
         AtomicBoolean onCallbacks = new AtomicBoolean();
-        Quorate client = Quorate.openLazily(
-                model.backend(),
-                QuorateOptions.builder()
-                        .callbackExecutor(task -> callbacks.execute(() -> {
-                            onCallbacks.set(true);
-                            task.run();
-                            onCallbacks.set(false);
-                        }))
-                        .build());
+        Quorate client = Quorate.builder()
+                .callbackExecutor(task -> callbacks.execute(() -> {
+                    onCallbacks.set(true);
+                    task.run();
+                    onCallbacks.set(false);
+                }))
+                .openLazily(model.backend());
         Key key = Key.of("/a");
         Commit create = Commit.builder().create(key, Bytes.utf8("1")).build();
 
@@ -118,7 +114,7 @@ final class QuorateTest {
                 .whenComplete((result, failure) -> assertThat(onCallbacks).isTrue()));
         Entry entry = model.await(client.getAsync(key)).orElseThrow();
         assertThat(entry.modRevision()).isEqualTo(created.revision());
-        assertThat(model.await(client.describeAsync()).available()).isTrue();
+        assertThat(model.await(client.admin().describe()).available()).isTrue();
 
         Commit stale = Commit.builder()
                 .guard(Guard.unchanged(key, entry.modRevision() - 1))
@@ -133,8 +129,7 @@ final class QuorateTest {
     /** It pauses between its attempts, and no session tells it of the end. */
     @Test
     void latchThatNeverReachedItsBackendEndsWithItsClient() {
-        Quorate client =
-                Quorate.openLazily(new AbsentBackend(), QuorateOptions.builder().build());
+        Quorate client = Quorate.builder().openLazily(new AbsentBackend());
         LeaderLatch latch = client.leaderLatch("a");
         latch.start();
         CompletableFuture<Leadership> leadership = latch.awaitAsync();
@@ -152,11 +147,9 @@ final class QuorateTest {
     @Test
     void electionThatItsClientHasClosedSaysSo() {
         ModelFixture model = new ModelFixture(1, Duration.ZERO);
-        Quorate client = Quorate.openLazily(
-                model.backend(),
-                QuorateOptions.builder()
-                        .callbackExecutor(model.time().newEventLoop("callbacks"))
-                        .build());
+        Quorate client = Quorate.builder()
+                .callbackExecutor(model.time().newEventLoop("callbacks"))
+                .openLazily(model.backend());
         LeaderElection election = client.leaderElection("a", leadership -> {});
         election.start();
 
@@ -191,37 +184,33 @@ final class QuorateTest {
     }
 
     @Test
-    void optionsRefuseWhatNoBackendCouldUse() {
-        QuorateOptions options = QuorateOptions.builder().build();
+    void builderRefusesWhatNoBackendCouldUse() {
+        Quorate.Builder builder = Quorate.builder();
 
-        assertThatThrownBy(() -> options.toBuilder().ownerName(" ").build())
+        assertThatThrownBy(() -> builder.ownerName(" "))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("blank");
-        assertThatThrownBy(() -> options.toBuilder().ownerName("x".repeat(129)).build())
+        assertThatThrownBy(() -> builder.ownerName("x".repeat(129)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("has 129");
-        assertThatThrownBy(
-                        () -> options.toBuilder().sessionTimeout(Duration.ZERO).build())
+        assertThatThrownBy(() -> builder.sessionTimeout(Duration.ZERO))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("positive");
-        assertThatThrownBy(() -> options.toBuilder()
-                        .operationTimeout(Duration.ofSeconds(-1))
-                        .build())
+        assertThatThrownBy(() -> builder.operationTimeout(Duration.ZERO)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> builder.operationTimeout(Duration.ofSeconds(-1)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("PT-1S");
     }
 
     @Test
-    void optionsKeepWhatTheyAreNotAskedToChange() {
-        QuorateOptions options = QuorateOptions.builder()
+    void builderKeepsTheDefaultsThatAreNotSet() {
+        try (Quorate client = Quorate.builder()
                 .ownerName("orders-1")
-                .namespace(Key.of("/shop"))
                 .sessionTimeout(Duration.ofSeconds(4))
-                .build();
-
-        assertThat(options.ownerName()).isEqualTo("orders-1");
-        assertThat(options.namespace()).isEqualTo(Key.of("/shop"));
-        assertThat(options.operationTimeout()).isEqualTo(QuorateOptions.DEFAULT_OPERATION_TIMEOUT);
-        assertThat(options.sessionOptions().timeout()).isEqualTo(Duration.ofSeconds(4));
+                .openLazily(new AbsentBackend())) {
+            assertThat(client.context().ownerName()).isEqualTo("orders-1");
+            assertThat(client.context().sessionTimeout()).isEqualTo(Duration.ofSeconds(4));
+            assertThat(client.context().operationTimeout()).isEqualTo(Duration.ofSeconds(10));
+        }
     }
 }

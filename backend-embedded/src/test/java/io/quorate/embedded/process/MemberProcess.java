@@ -8,7 +8,6 @@ import io.quorate.Key;
 import io.quorate.Op;
 import io.quorate.Quorate;
 import io.quorate.QuorateException;
-import io.quorate.QuorateOptions;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.embedded.EnsembleMember;
 import io.quorate.embedded.MemberOptions;
@@ -86,12 +85,10 @@ final class MemberProcess {
         this.member = member;
         this.name = name;
         this.output = output;
-        this.quorate = Quorate.openLazily(
-                member.backend(),
-                QuorateOptions.builder()
-                        .ownerName(name + "-recipes")
-                        .sessionTimeout(SESSION)
-                        .build());
+        this.quorate = Quorate.builder()
+                .ownerName(name + "-recipes")
+                .sessionTimeout(SESSION)
+                .openLazily(member.backend());
         this.candidate = new Candidate(quorate, output);
         this.watch = new SubtreeWatch(output);
     }

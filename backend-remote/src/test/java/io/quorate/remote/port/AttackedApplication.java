@@ -4,7 +4,6 @@ import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.ZooKeeperPort;
 import io.quorate.lease.LockLease;
@@ -24,12 +23,11 @@ final class AttackedApplication {
 
     /** Takes the number of members. */
     public static void main(String[] arguments) throws Exception {
-        QuorateOptions options =
-                QuorateOptions.builder().sessionTimeout(Duration.ofSeconds(6)).build();
+        Quorate.Builder options = Quorate.builder().sessionTimeout(Duration.ofSeconds(6));
         try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.inMemory(Integer.parseInt(arguments[0]))
                         .start();
                 ZooKeeperPort port = ensemble.openZooKeeperPort();
-                Quorate quorate = Quorate.open(ensemble.backend(), options);
+                Quorate quorate = options.open(ensemble.backend());
                 LockLease lease = quorate.lock("application").acquire()) {
             System.out.println(port.connectString());
             BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));

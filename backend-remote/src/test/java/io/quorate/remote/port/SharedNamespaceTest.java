@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.CommitFailedException.Reason;
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.ZooKeeperPort;
 import io.quorate.lease.LockLease;
@@ -28,11 +27,10 @@ final class SharedNamespaceTest {
 
     @Test
     void clientsOfBothKindsShareLocksInANamespace() throws InterruptedException {
-        QuorateOptions options =
-                QuorateOptions.builder().namespace(Key.of("/shop")).build();
+        Quorate.Builder options = Quorate.builder().namespace(Key.of("/shop"));
         try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.inMemory(1).start();
                 ZooKeeperPort port = ensemble.openZooKeeperPort();
-                Quorate own = Quorate.open(ensemble.backend(), options);
+                Quorate own = options.open(ensemble.backend());
                 Quorate remote = Quorate.open("zookeeper://" + port.connectString() + "/shop")) {
             try (LockLease lease = remote.lock("report").acquire()) {
                 assertThat(own.lock("report").tryAcquire()).isEmpty();

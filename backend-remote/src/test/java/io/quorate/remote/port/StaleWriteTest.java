@@ -12,7 +12,6 @@ import io.quorate.Entry;
 import io.quorate.Guard;
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.ZooKeeperPort;
 import io.quorate.spi.Read;
@@ -206,12 +205,12 @@ final class StaleWriteTest {
     }
 
     private Quorate open(Kind kind) throws InterruptedException {
-        QuorateOptions options = QuorateOptions.builder().namespace(NAMESPACE).build();
+        Quorate.Builder options = Quorate.builder().namespace(NAMESPACE);
         String uri = "zookeeper://" + port.connectString();
         Quorate client = switch (kind) {
-            case IN_PROCESS -> Quorate.open(ensemble.backend(), options);
+            case IN_PROCESS -> options.open(ensemble.backend());
             case NAMESPACE_IN_URI -> Quorate.open(uri + NAMESPACE);
-            case NAMESPACE_IN_OPTIONS -> Quorate.open(uri, options);
+            case NAMESPACE_IN_OPTIONS -> options.open(uri);
         };
         clients.add(client);
         return client;

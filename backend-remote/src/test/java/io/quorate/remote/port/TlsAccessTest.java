@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.AccessDeniedException;
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.embedded.EnsembleMember;
 import io.quorate.embedded.MemberOptions;
 import io.quorate.embedded.MemberSecurity;
@@ -46,8 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class TlsAccessTest {
 
     private static final String PASSWORD = "changeit";
-    private static final QuorateOptions SHOP =
-            QuorateOptions.builder().namespace(Key.of("/shop")).build();
+    private static final Quorate.Builder SHOP = Quorate.builder().namespace(Key.of("/shop"));
 
     @TempDir
     private static Path certificates = Path.of("set by JUnit");
@@ -144,7 +142,7 @@ final class TlsAccessTest {
             for (String path : List.of("/shop", "/locks", "/config")) {
                 assertDenied(() -> stranger.create(path, null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT));
             }
-            try (Quorate own = Quorate.open(member.backend(), SHOP);
+            try (Quorate own = SHOP.open(member.backend());
                     LockLease lease = own.lock("report").acquire()) {
                 String ticket = "/shop"
                         + own.session()
@@ -167,9 +165,9 @@ final class TlsAccessTest {
     @Test
     void trustedClientSharesLocksWithInProcessClients() throws Exception {
         try (EnsembleMember member = start(ZooKeeperPortOptions.builder().trustedSubjects(List.of("cn=shop")));
-                Quorate own = Quorate.open(member.backend(), SHOP);
+                Quorate own = SHOP.open(member.backend());
                 Backend trusted = backend(member, "shop");
-                Quorate remote = Quorate.open(trusted, QuorateOptions.builder().build());
+                Quorate remote = Quorate.builder().open(trusted);
                 Backend untrusted = backend(member, "stranger")) {
             try (LockLease lease = remote.lock("report").acquire()) {
                 assertThat(own.lock("report").tryAcquire()).isEmpty();
@@ -177,9 +175,7 @@ final class TlsAccessTest {
             }
             assertThat(own.lock("report").acquire().isHeld()).isTrue();
             assertThat(remote.lock("report").tryAcquire()).isEmpty();
-            assertThatThrownBy(() -> Quorate.open(
-                                    untrusted, QuorateOptions.builder().build())
-                            .close())
+            assertThatThrownBy(() -> Quorate.builder().open(untrusted).close())
                     .isInstanceOf(AccessDeniedException.class);
         }
     }

@@ -2,7 +2,6 @@ package io.quorate.remote.testing;
 
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import java.time.Duration;
 import org.apache.curator.RetryPolicy;
 import org.apache.curator.framework.CuratorFramework;
@@ -27,12 +26,10 @@ final class MeasuredClients {
     }
 
     static Quorate openQuorate(String connectString, Key namespace) throws InterruptedException {
-        return Quorate.open(
-                "zookeeper://" + connectString + "?maxSessionTimeout=" + SESSION_TIMEOUT,
-                QuorateOptions.builder()
-                        .sessionTimeout(SESSION_TIMEOUT)
-                        .namespace(namespace)
-                        .build());
+        return Quorate.builder()
+                .sessionTimeout(SESSION_TIMEOUT)
+                .namespace(namespace)
+                .open("zookeeper://" + connectString + "?maxSessionTimeout=" + SESSION_TIMEOUT);
     }
 
     /** Returns a client of Curator that is connected. */

@@ -43,7 +43,7 @@ final class BreakerCommand implements Runnable {
     int list() throws InterruptedException {
         try (Quorate quorate = parent.open()) {
             List<Map<String, Object>> rows = new ArrayList<>();
-            Queues.read(quorate.watchCircuitBreakers()).forEach((name, breaker) -> {
+            Queues.read(quorate.admin().watchCircuitBreakers()).forEach((name, breaker) -> {
                 Map<String, Object> row = new LinkedHashMap<>();
                 row.put("name", name);
                 row.put("state", state(breaker));
@@ -78,7 +78,7 @@ final class BreakerCommand implements Runnable {
     int show(@Parameters(paramLabel = "NAME", description = NAME) String name) throws InterruptedException {
         try (Quorate quorate = parent.open()) {
             BreakerSnapshot breaker =
-                    Queues.read(quorate.watchCircuitBreakers()).get(name);
+                    Queues.read(quorate.admin().watchCircuitBreakers()).get(name);
             if (breaker == null) {
                 throw new IllegalArgumentException(
                         "'" + name + "' was never open and has no calls; see quorate breaker list");
@@ -126,7 +126,8 @@ final class BreakerCommand implements Runnable {
                     Duration time)
             throws InterruptedException {
         try (Quorate quorate = parent.open()) {
-            boolean isKnown = Queues.read(quorate.watchCircuitBreakers()).containsKey(name);
+            boolean isKnown =
+                    Queues.read(quorate.admin().watchCircuitBreakers()).containsKey(name);
             quorate.circuitBreaker(name).override(new ManualOverride(mode, reason, time));
             parent.output().line("overridden for " + Times.text(time), "overridden");
             if (!isKnown) {

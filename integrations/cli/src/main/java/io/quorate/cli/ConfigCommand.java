@@ -55,9 +55,10 @@ final class ConfigCommand implements Runnable {
     @Command(description = "Lists all configurations, and how many instances run their newest revisions.")
     int list() throws InterruptedException {
         try (Quorate quorate = parent.open()) {
-            Map<String, List<Status.Instance>> instances = Queues.read(quorate.watchConfigInstances());
+            Map<String, List<Status.Instance>> instances =
+                    Queues.read(quorate.admin().watchConfigInstances());
             List<Map<String, Object>> rows = new ArrayList<>();
-            Queues.read(quorate.watchConfigs()).forEach((name, content) -> {
+            Queues.read(quorate.admin().watchConfigs()).forEach((name, content) -> {
                 Status status = new Status(content.revision(), instances.getOrDefault(name, List.of()));
                 Map<String, Object> row = new LinkedHashMap<>();
                 row.put("name", name);

@@ -43,7 +43,7 @@ final class EvictCommand implements Callable<Integer> {
                     .flatMap(queue -> queue.all().stream())
                     .filter(contender -> contender.token() == token)
                     .toList();
-            if (found.isEmpty() || !quorate.evict(found.get(0))) {
+            if (found.isEmpty() || !quorate.admin().evict(found.get(0)).join()) {
                 throw new IllegalArgumentException(
                         "no client has token " + token + " for '" + name + "'; see quorate who");
             }

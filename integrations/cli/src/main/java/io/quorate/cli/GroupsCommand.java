@@ -26,7 +26,7 @@ final class GroupsCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         try (Quorate quorate = parent.open()) {
-            Map<String, GroupSnapshot> all = Queues.read(quorate.watchGroups());
+            Map<String, GroupSnapshot> all = Queues.read(quorate.admin().watchGroups());
             List<Map<String, Object>> rows = new ArrayList<>();
             if (name == null) {
                 all.forEach((group, snapshot) -> {

@@ -1,6 +1,6 @@
 package io.quorate.cli;
 
-import io.quorate.Catalog.Kind;
+import io.quorate.Admin.Kind;
 import io.quorate.Quorate;
 import io.quorate.job.JobSnapshot;
 import io.quorate.job.JobSnapshot.Outcome;
@@ -48,9 +48,9 @@ final class JobCommand implements Runnable {
     @Command(description = "Lists all jobs.")
     int list() throws InterruptedException {
         try (Quorate quorate = parent.open()) {
-            Map<String, QueueView> instances = Queues.read(quorate.watchQueues(Kind.JOB));
+            Map<String, QueueView> instances = Queues.read(quorate.admin().watchQueues(Kind.JOB));
             List<Map<String, Object>> rows = new ArrayList<>();
-            Queues.read(quorate.watchJobs()).forEach((name, job) -> {
+            Queues.read(quorate.admin().watchJobs()).forEach((name, job) -> {
                 QueueView turns = instances.getOrDefault(name, NO_INSTANCE);
                 Map<String, Object> row = new LinkedHashMap<>();
                 row.put("name", name);
@@ -93,7 +93,7 @@ final class JobCommand implements Runnable {
     int show(@Parameters(paramLabel = "NAME", description = NAME) String name) throws InterruptedException {
         try (Quorate quorate = parent.open()) {
             JobSnapshot job = existing(handle(quorate, name));
-            QueueView turns = Queues.read(quorate.watchQueues(Kind.JOB)).getOrDefault(name, NO_INSTANCE);
+            QueueView turns = Queues.read(quorate.admin().watchQueues(Kind.JOB)).getOrDefault(name, NO_INSTANCE);
             Map<String, Object> item = new LinkedHashMap<>();
             item.put("state", state(job, turns));
             item.put("next", job.nextDueAt().<Object>map(due -> due).orElse("none"));
@@ -132,7 +132,8 @@ final class JobCommand implements Runnable {
             ScheduledJob job = handle(quorate, name);
             JobSnapshot unused = existing(job);
             job.runNow();
-            boolean isServed = Queues.read(quorate.watchQueues(Kind.JOB)).containsKey(name);
+            boolean isServed =
+                    Queues.read(quorate.admin().watchQueues(Kind.JOB)).containsKey(name);
             parent.output()
                     .line(
                             isServed

@@ -28,7 +28,7 @@ final class MembersCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         try (Quorate quorate = parent.open()) {
-            BackendView view = quorate.describe();
+            BackendView view = quorate.admin().describe().join();
             List<Map<String, Object>> rows =
                     view.members().stream().map(MembersCommand::row).toList();
             parent.output().rows(rows);

@@ -1,6 +1,6 @@
 package io.quorate.cli;
 
-import io.quorate.Catalog.Kind;
+import io.quorate.Admin.Kind;
 import io.quorate.Quorate;
 import io.quorate.Watcher;
 import io.quorate.lease.Contender;
@@ -39,7 +39,7 @@ final class Queues {
     static List<Queue> all(Quorate quorate) throws InterruptedException {
         List<Queue> queues = new ArrayList<>();
         for (Kind kind : List.of(Kind.LOCK, Kind.READ_WRITE_LOCK, Kind.SEMAPHORE, Kind.LEADERSHIP)) {
-            read(quorate.watchQueues(kind)).forEach((name, view) -> queues.add(new Queue(kind, name, view)));
+            read(quorate.admin().watchQueues(kind)).forEach((name, view) -> queues.add(new Queue(kind, name, view)));
         }
         return queues;
     }
@@ -51,7 +51,7 @@ final class Queues {
         views.put(Kind.READ_WRITE_LOCK, quorate.readWriteLock(name).view());
         views.put(Kind.SEMAPHORE, quorate.semaphore(name).view());
         views.put(Kind.LEADERSHIP, quorate.leaderLatch(name).view());
-        Optional.ofNullable(read(quorate.watchQueues(Kind.JOB)).get(name))
+        Optional.ofNullable(read(quorate.admin().watchQueues(Kind.JOB)).get(name))
                 .ifPresent(turns -> views.put(Kind.JOB, turns));
         return views.entrySet().stream()
                 .map(each -> new Queue(each.getKey(), name, each.getValue()))

@@ -2,7 +2,6 @@ package io.quorate.cli;
 
 import io.quorate.Quorate;
 import io.quorate.QuorateException;
-import io.quorate.QuorateOptions;
 import io.quorate.breaker.CircuitBreaker.ManualOverride.Mode;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -71,7 +70,7 @@ public final class QuorateCommand implements Runnable {
     /** Opens clients, so that tests can use a quorum in their own process. */
     @FunctionalInterface
     interface Opener {
-        Quorate open(String uri, QuorateOptions options) throws InterruptedException;
+        Quorate open(Quorate.Builder builder, String uri) throws InterruptedException;
     }
 
     private final Opener opener;
@@ -113,7 +112,7 @@ public final class QuorateCommand implements Runnable {
 
     /** Runs the command and ends the process with its exit status. */
     public static void main(String[] args) {
-        CommandLine line = commandLine(Quorate::open);
+        CommandLine line = commandLine(Quorate.Builder::open);
         if (Charset.defaultCharset().equals(StandardCharsets.US_ASCII)) {
             // Cron and systemd set no locale, and Java would print a question mark for each other character.
             line.setOut(new PrintWriter(System.out, true, StandardCharsets.UTF_8));
@@ -202,11 +201,10 @@ public final class QuorateCommand implements Runnable {
                     "name the backend with --uri or in QUORATE_URI, for example zookeeper://localhost:2181/shop");
         }
         return opener.open(
-                uri,
-                QuorateOptions.builder()
+                Quorate.builder()
                         .ownerName(owner == null ? defaultOwner() : owner)
-                        .sessionTimeout(sessionTimeout)
-                        .build());
+                        .sessionTimeout(sessionTimeout),
+                uri);
     }
 
     Duration sessionTimeout() {

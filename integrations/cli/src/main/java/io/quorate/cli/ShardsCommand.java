@@ -31,7 +31,7 @@ final class ShardsCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         try (Quorate quorate = parent.open()) {
-            Map<String, ShardMap> all = Queues.read(quorate.watchShards());
+            Map<String, ShardMap> all = Queues.read(quorate.admin().watchShards());
             List<Map<String, Object>> rows = new ArrayList<>();
             if (name == null) {
                 all.forEach((service, map) -> rows.add(summary(service, map)));

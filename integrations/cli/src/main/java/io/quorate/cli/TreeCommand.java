@@ -3,7 +3,6 @@ package io.quorate.cli;
 import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.TimeoutExceededException;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
@@ -54,11 +53,11 @@ final class TreeCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         try (Quorate quorate = parent.open()) {
-            Session session = answer(quorate.session());
+            Session session = answer(quorate, quorate.session());
             Deque<Key> unread = new ArrayDeque<>(List.of(Key.of(key)));
             List<Map<String, Object>> rows = new ArrayList<>();
             while (!unread.isEmpty() && rows.size() < limit) {
-                Listing listing = answer(session.list(unread.pop(), Listing.Content.ENTRIES, Read.SYNCED));
+                Listing listing = answer(quorate, session.list(unread.pop(), Listing.Content.ENTRIES, Read.SYNCED));
                 for (int i = listing.entries().size() - 1; i >= 0; i--) {
                     unread.push(listing.entries().get(i).key());
                 }
@@ -76,8 +75,8 @@ final class TreeCommand implements Callable<Integer> {
     }
 
     /** Waits for an answer of the backend as long as the blocking operations of a client do. */
-    private static <T> T answer(CompletableFuture<T> future) throws InterruptedException {
-        Duration limit = QuorateOptions.DEFAULT_OPERATION_TIMEOUT;
+    private static <T> T answer(Quorate quorate, CompletableFuture<T> future) throws InterruptedException {
+        Duration limit = quorate.context().operationTimeout();
         try {
             return future.get(limit.toSeconds(), TimeUnit.SECONDS);
         } catch (TimeoutException e) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.ZooKeeperPort;
 import io.quorate.inspector.Inspector;
@@ -119,11 +118,10 @@ final class InspectorCostTest {
     }
 
     private static void takeLocks(EmbeddedEnsemble ensemble, List<Quorate> clients) {
-        QuorateOptions options =
-                QuorateOptions.builder().sessionTimeout(Duration.ofSeconds(60)).build();
+        Quorate.Builder options = Quorate.builder().sessionTimeout(Duration.ofSeconds(60));
         List<CompletableFuture<Quorate>> opening = new ArrayList<>();
         for (int i = 0; i < SESSIONS; i++) {
-            opening.add(Quorate.openAsync(ensemble.backend(), options));
+            opening.add(options.openAsync(ensemble.backend()));
         }
         opening.forEach(client -> clients.add(client.join()));
         List<CompletableFuture<LockLease>> leases = new ArrayList<>();

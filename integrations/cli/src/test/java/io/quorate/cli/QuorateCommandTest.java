@@ -59,7 +59,7 @@ final class QuorateCommandTest {
     @SuppressWarnings("NullAway.Init")
     private Quorate client;
 
-    private QuorateCommand.Opener opener = (uri, options) -> Quorate.open(ensemble.backend(), options);
+    private QuorateCommand.Opener opener = (options, uri) -> options.open(ensemble.backend());
 
     private String out = "";
     private String err = "";
@@ -148,7 +148,9 @@ final class QuorateCommandTest {
         await().atMost(PATIENCE)
                 .until(() -> client.lock("backup").view().holder().isPresent());
 
-        assertThat(client.evict(client.lock("backup").view().holder().orElseThrow()))
+        assertThat(client.admin()
+                        .evict(client.lock("backup").view().holder().orElseThrow())
+                        .join())
                 .isTrue();
 
         assertThat(status.get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo(QuorateCommand.LOST);
@@ -255,10 +257,8 @@ final class QuorateCommandTest {
 
     @Test
     void backendThatDoesNotAnswerIsReported() {
-        opener = (uri, options) -> {
-            Quorate quorate = Quorate.open(
-                    ensemble.backend(),
-                    options.toBuilder().operationTimeout(Duration.ofMillis(100)).build());
+        opener = (options, uri) -> {
+            Quorate quorate = options.operationTimeout(Duration.ofMillis(100)).open(ensemble.backend());
             ensemble.stop(1);
             return quorate;
         };
@@ -270,8 +270,8 @@ final class QuorateCommandTest {
 
     @Test
     void failureIsReportedInWords() {
-        opener = (uri, options) -> {
-            Quorate quorate = Quorate.open(ensemble.backend(), options);
+        opener = (options, uri) -> {
+            Quorate quorate = options.open(ensemble.backend());
             quorate.close();
             return quorate;
         };
@@ -353,7 +353,7 @@ final class QuorateCommandTest {
     void breakerIsShownAndOverridden() throws Exception {
         CircuitBreaker breaker = client.circuitBreaker("payments");
         breaker.execute(() -> "paid");
-        try (var breakers = client.watchCircuitBreakers()) {
+        try (var breakers = client.admin().watchCircuitBreakers()) {
             breakers.await(all -> all.containsKey("payments"), PATIENCE);
         }
         assertThat(runHere("breaker", "list")).isZero();

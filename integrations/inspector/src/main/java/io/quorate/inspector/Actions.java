@@ -1,6 +1,6 @@
 package io.quorate.inspector;
 
-import io.quorate.Catalog.Kind;
+import io.quorate.Admin.Kind;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.Quorate;
 import io.quorate.SessionId;
@@ -115,7 +115,8 @@ final class Actions {
                 .flatMap(queue -> queue.all().stream())
                 .filter(each -> each.token() == token)
                 .findFirst();
-        if (found.isEmpty() || !quorate.evict(found.get())) {
+        if (found.isEmpty()
+                || !quorate.context().awaitForever(() -> quorate.admin().evict(found.get()))) {
             throw new IllegalArgumentException("this client has left in the meantime");
         }
         return "evicted " + found.get().owner() + " from " + name;
@@ -157,7 +158,8 @@ final class Actions {
     }
 
     private String end(String session) throws InterruptedException {
-        quorate.endSession(new SessionId(Long.parseUnsignedLong(session, 16)));
+        SessionId id = new SessionId(Long.parseUnsignedLong(session, 16));
+        quorate.context().awaitForever(() -> quorate.admin().endSession(id));
         observatory.sessions.forget();
         return "ended session " + session;
     }

@@ -1,6 +1,6 @@
 package io.quorate.inspector;
 
-import io.quorate.Catalog.Kind;
+import io.quorate.Admin.Kind;
 import io.quorate.Quorate;
 import io.quorate.breaker.BreakerSnapshot;
 import io.quorate.config.ConfigPublisher;
@@ -54,15 +54,16 @@ final class Observatory implements AutoCloseable {
     });
 
     Observatory(Quorate quorate) {
-        QUEUES.forEach(kind -> queues.put(kind, new OnDemand<>(() -> quorate.watchQueues(kind))));
-        breakers = new OnDemand<>(quorate::watchCircuitBreakers);
-        jobs = new OnDemand<>(quorate::watchJobs);
-        groups = new OnDemand<>(quorate::watchGroups);
-        shards = new OnDemand<>(quorate::watchShards);
-        configs = new OnDemand<>(quorate::watchConfigs);
-        configInstances = new OnDemand<>(quorate::watchConfigInstances);
-        members = new Recent<>(quorate::describeAsync, Duration.ofSeconds(2));
-        sessions = new Recent<>(quorate::sessionsAsync, Duration.ofSeconds(10));
+        QUEUES.forEach(
+                kind -> queues.put(kind, new OnDemand<>(() -> quorate.admin().watchQueues(kind))));
+        breakers = new OnDemand<>(quorate.admin()::watchCircuitBreakers);
+        jobs = new OnDemand<>(quorate.admin()::watchJobs);
+        groups = new OnDemand<>(quorate.admin()::watchGroups);
+        shards = new OnDemand<>(quorate.admin()::watchShards);
+        configs = new OnDemand<>(quorate.admin()::watchConfigs);
+        configInstances = new OnDemand<>(quorate.admin()::watchConfigInstances);
+        members = new Recent<>(quorate.admin()::describe, Duration.ofSeconds(2));
+        sessions = new Recent<>(quorate.admin()::sessions, Duration.ofSeconds(10));
         watchers = new ArrayList<>(List.of(breakers, jobs, groups, shards, configs, configInstances));
         watchers.addAll(queues.values());
         timer.scheduleWithFixedDelay(

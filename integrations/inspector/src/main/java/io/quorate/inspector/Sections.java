@@ -1,6 +1,6 @@
 package io.quorate.inspector;
 
-import io.quorate.Catalog.Kind;
+import io.quorate.Admin.Kind;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.breaker.BreakerSnapshot;

@@ -2,7 +2,6 @@ package io.quorate.inspector;
 
 import io.quorate.Bytes;
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.Subscription;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreakerOptions;
@@ -40,8 +39,7 @@ final class BusyShop implements AutoCloseable {
 
     BusyShop(Backend backend) throws InterruptedException {
         for (String name : List.of("shop-1", "shop-2", "shop-3", "billing-1")) {
-            instances.add(Quorate.open(
-                    backend, QuorateOptions.builder().ownerName(name).build()));
+            instances.add(Quorate.builder().ownerName(name).open(backend));
         }
         Quorate first = instances.get(0);
         first.configPublisher("shop/limits")

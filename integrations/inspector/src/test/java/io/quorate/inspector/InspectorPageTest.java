@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.config.ConfigOptions;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.embedded.EmbeddedEnsemble;
@@ -68,8 +67,7 @@ final class InspectorPageTest {
         assumeTrue(driver.isPresent() && chromium.isPresent(), "chromium and chromedriver are not on the path");
         ensemble.start();
         for (String name : List.of("shop-1", "shop-2", "billing-1", "inspector")) {
-            clients.add(Quorate.open(
-                    ensemble.backend(), QuorateOptions.builder().ownerName(name).build()));
+            clients.add(Quorate.builder().ownerName(name).open(ensemble.backend()));
         }
         inspector = Inspector.start(
                 clients.get(3), InspectorOptions.builder().actions(true).build());

@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.Bytes;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.config.ConfigOptions;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.embedded.EmbeddedEnsemble;
@@ -76,8 +75,7 @@ final class InspectorTest {
     }
 
     private Quorate client(String name) throws InterruptedException {
-        return Quorate.open(
-                ensemble.backend(), QuorateOptions.builder().ownerName(name).build());
+        return Quorate.builder().ownerName(name).open(ensemble.backend());
     }
 
     @AfterEach
@@ -364,10 +362,8 @@ final class InspectorTest {
     void unconfirmedActionMayHaveHappened() throws Exception {
         // The reply to each change is lost.
         Backend backend = observed((call, result) -> call.startsWith("commit") ? new CompletableFuture<>() : result);
-        QuorateOptions impatient = QuorateOptions.builder()
-                .operationTimeout(Duration.ofMillis(100))
-                .build();
-        try (Quorate client = Quorate.open(backend, impatient);
+        Quorate.Builder impatient = Quorate.builder().operationTimeout(Duration.ofMillis(100));
+        try (Quorate client = impatient.open(backend);
                 Observatory observatory = new Observatory(client)) {
             Actions actions = new Actions(client, observatory);
             for (String action : List.of("run", "pause", "open")) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import org.junit.jupiter.api.Test;
 
 /** Runs the first example of the guide. */
@@ -31,8 +30,7 @@ final class MeteredClientTest {
 
     private static void acquireALock(String uri, MeterRegistry registry) throws InterruptedException {
         QuorateMetrics metrics = new QuorateMetrics(registry);
-        try (Quorate quorate =
-                Quorate.open(uri, QuorateOptions.builder().listener(metrics).build())) {
+        try (Quorate quorate = Quorate.builder().listener(metrics).open(uri)) {
             quorate.lock("orders/42").acquire().close();
         }
     }

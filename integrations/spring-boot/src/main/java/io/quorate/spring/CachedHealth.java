@@ -53,7 +53,7 @@ final class CachedHealth {
 
     private Report ask() {
         try {
-            BackendView view = quorate.describeAsync().get(LIMIT_SECONDS, TimeUnit.SECONDS);
+            BackendView view = quorate.admin().describe().get(LIMIT_SECONDS, TimeUnit.SECONDS);
             Map<String, String> members = new LinkedHashMap<>();
             view.members()
                     .forEach(member ->

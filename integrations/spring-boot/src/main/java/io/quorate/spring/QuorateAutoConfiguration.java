@@ -3,7 +3,6 @@ package io.quorate.spring;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.QuorateListener;
-import io.quorate.QuorateOptions;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Backends;
 import io.quorate.spring.QuorateProperties.Start;
@@ -85,41 +84,32 @@ public final class QuorateAutoConfiguration {
         }
     }
 
-    @Bean
-    @ConditionalOnMissingBean
-    QuorateOptions quorateOptions(
-            QuorateProperties properties,
-            Environment environment,
-            ObjectProvider<QuorateOptionsCustomizer> customizers) {
-        QuorateOptions.Builder options = QuorateOptions.builder()
-                .sessionTimeout(properties.sessionTimeout())
-                .operationTimeout(properties.operationTimeout());
-        String name = properties.ownerName();
-        options.ownerName(name == null ? OwnerName.of(environment) : name);
-        String namespace = properties.namespace();
-        if (namespace != null) {
-            options.namespace(Key.of(namespace));
-        }
-        customizers.orderedStream().forEach(customizer -> customizer.customize(options));
-        return options.build();
-    }
-
     @Bean(destroyMethod = "close")
     @ConditionalOnMissingBean
     Quorate quorate(
             Backend backend,
-            QuorateOptions options,
             QuorateProperties properties,
+            Environment environment,
+            ObjectProvider<QuorateBuilderCustomizer> customizers,
             ObjectProvider<QuorateListener> listeners,
             ObjectProvider<LoggingSystem> logging)
             throws InterruptedException {
-        // Here, because the options may be a bean of the application.
-        QuorateOptions observed = ListenerChain.add(options, listeners.orderedStream());
+        String name = properties.ownerName();
+        Quorate.Builder builder = Quorate.builder()
+                .ownerName(name == null ? OwnerName.of(environment) : name)
+                .sessionTimeout(properties.sessionTimeout())
+                .operationTimeout(properties.operationTimeout());
+        String namespace = properties.namespace();
+        if (namespace != null) {
+            builder.namespace(Key.of(namespace));
+        }
+        customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
+        listeners.orderedStream().forEach(builder::listener);
         if (properties.start() == Start.LAZILY) {
-            return Quorate.openLazily(backend, observed);
+            return builder.openLazily(backend);
         }
         QuietStart quiet = new QuietStart(logging.getIfAvailable());
-        Quorate opened = Quorate.open(backend, observed);
+        Quorate opened = builder.open(backend);
         quiet.end();
         return opened;
     }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.EnsembleOptions;
 import io.quorate.leader.LeaderLatch;
@@ -113,8 +112,7 @@ final class LeaderOnlyTest {
         open.add(application);
         work = application.getBean(Work.class);
         eventually().until(this::runsCalls);
-        other = Quorate.open(
-                ensemble.backend(), QuorateOptions.builder().ownerName("other").build());
+        other = Quorate.builder().ownerName("other").open(ensemble.backend());
         open.add(other);
         next = other.leaderLatch("billing");
         next.start();
@@ -127,7 +125,7 @@ final class LeaderOnlyTest {
         var unused = inBackground(() -> work.bill(slow));
         slow.begun.await();
 
-        other.evict(leader());
+        other.admin().evict(leader()).join();
 
         eventually().until(() -> slow.interrupted && next.hasLeadership());
         assertThat(runsCalls()).isFalse();

@@ -9,13 +9,14 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.AccessDeniedException;
 import io.quorate.BackendUnavailableException;
+import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.QuorateListener;
-import io.quorate.QuorateOptions;
 import io.quorate.embedded.EnsembleMember;
 import io.quorate.lease.LockLease;
 import io.quorate.micrometer.MemberMetrics;
 import io.quorate.micrometer.QuorateMetrics;
+import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.Backend;
 import java.io.IOException;
 import java.lang.reflect.Method;
@@ -61,7 +62,7 @@ final class QuorateAutoConfigurationTest {
                             context.getBean(Quorate.class).lock("orders/42").acquire()) {
                         assertThat(lease.isHeld()).isTrue();
                     }
-                    assertThat(context.getBean(QuorateOptions.class).ownerName())
+                    assertThat(context.getBean(Quorate.class).context().ownerName())
                             .isEqualTo("shop@box:" + ProcessHandle.current().pid());
                 });
     }
@@ -73,25 +74,31 @@ final class QuorateAutoConfigurationTest {
                         "quorate.session-timeout=20s",
                         "quorate.operation-timeout=3s",
                         "quorate.owner-name=ana")
-                .withBean(QuorateOptionsCustomizer.class, () -> options -> options.ownerName("ben"))
-                .run(context -> assertThat(context.getBean(QuorateOptions.class))
-                        .satisfies(options -> {
-                            assertThat(options.namespace()).hasToString("/shop");
-                            assertThat(options.sessionTimeout()).isEqualTo(Duration.ofSeconds(20));
-                            assertThat(options.operationTimeout()).isEqualTo(Duration.ofSeconds(3));
-                            assertThat(options.ownerName()).isEqualTo("ben");
+                .withBean(QuorateBuilderCustomizer.class, () -> options -> options.ownerName("ben"))
+                .run(context -> assertThat(context.getBean(Quorate.class).context())
+                        .satisfies(client -> {
+                            assertThat(namespace(client)).hasToString("/shop");
+                            assertThat(client.sessionTimeout()).isEqualTo(Duration.ofSeconds(20));
+                            assertThat(client.operationTimeout()).isEqualTo(Duration.ofSeconds(3));
+                            assertThat(client.ownerName()).isEqualTo("ben");
                         }));
     }
 
     @Test
     void defaultsAreThoseOfTheClient() {
-        QuorateOptions defaults = QuorateOptions.builder().build();
-        embedded.run(context -> assertThat(context.getBean(QuorateOptions.class))
-                .satisfies(options -> {
-                    assertThat(options.namespace()).isEqualTo(defaults.namespace());
-                    assertThat(options.sessionTimeout()).isEqualTo(defaults.sessionTimeout());
-                    assertThat(options.operationTimeout()).isEqualTo(defaults.operationTimeout());
-                }));
+        try (Quorate plain = Quorate.builder().openLazily("embedded:")) {
+            RecipeContext defaults = plain.context();
+            embedded.run(context -> assertThat(context.getBean(Quorate.class).context())
+                    .satisfies(client -> {
+                        assertThat(namespace(client)).isEqualTo(namespace(defaults));
+                        assertThat(client.sessionTimeout()).isEqualTo(defaults.sessionTimeout());
+                        assertThat(client.operationTimeout()).isEqualTo(defaults.operationTimeout());
+                    }));
+        }
+    }
+
+    private static Key namespace(RecipeContext client) {
+        return client.session().join().options().namespace();
     }
 
     @Test
@@ -107,12 +114,8 @@ final class QuorateAutoConfigurationTest {
         application
                 .withBean(QuorateConnectionDetails.class, () -> () -> "embedded:")
                 .run(context -> assertThat(context).hasSingleBean(Quorate.class));
-        embedded.withBean(
-                        "own",
-                        QuorateOptions.class,
-                        () -> QuorateOptions.builder().ownerName("own").build())
-                .run(context ->
-                        assertThat(context).getBeanNames(QuorateOptions.class).containsExactly("own"));
+        embedded.withBean("own", Quorate.class, () -> Quorate.builder().openLazily("embedded:"))
+                .run(context -> assertThat(context).getBeanNames(Quorate.class).containsExactly("own"));
     }
 
     // ---------------------------------------------------------------- starts that fail
@@ -294,14 +297,12 @@ final class QuorateAutoConfigurationTest {
         ContextConsumer<ApplicationContext> use =
                 context -> context.getBean(Quorate.class).lock("a").acquire().close();
 
-        listening
-                .withBean(QuorateOptions.class, () -> QuorateOptions.builder().build())
-                .run(use);
+        listening.run(use);
         assertThat(bean).isNotEmpty();
 
         bean.clear();
         listening
-                .withBean(QuorateOptionsCustomizer.class, () -> options -> options.listener(own::add))
+                .withBean(QuorateBuilderCustomizer.class, () -> options -> options.listener(own::add))
                 .run(use);
         assertThat(bean).isNotEmpty().isEqualTo(own);
     }

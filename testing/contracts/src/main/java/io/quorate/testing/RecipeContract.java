@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
@@ -89,24 +88,22 @@ public abstract class RecipeContract implements BackendFixture.Factory {
     }
 
     protected final Quorate open(String owner, Duration sessionTimeout) {
-        return open(
-                owner,
-                options -> options.toBuilder().sessionTimeout(sessionTimeout).build());
+        return open(owner, options -> options.sessionTimeout(sessionTimeout));
     }
 
     /** Opens a client with other options than most have. */
-    protected final Quorate open(String owner, UnaryOperator<QuorateOptions> change) {
+    protected final Quorate open(String owner, UnaryOperator<Quorate.Builder> change) {
         return open(fixture.backend(), change.apply(options(owner)));
     }
 
     /** Opens a client on another backend than that of the fixture. */
-    protected final Quorate open(Backend backend, QuorateOptions options) {
-        return add(fixture.opened(() -> Quorate.openAsync(backend, options)));
+    protected final Quorate open(Backend backend, Quorate.Builder options) {
+        return add(fixture.opened(() -> options.openAsync(backend)));
     }
 
     /** Opens a client whether the service is there or not. */
     protected final Quorate openLazily(String owner) {
-        return add(Quorate.openLazily(fixture.backend(), options(owner)));
+        return add(options(owner).openLazily(fixture.backend()));
     }
 
     private Quorate add(Quorate client) {
@@ -114,17 +111,19 @@ public abstract class RecipeContract implements BackendFixture.Factory {
         return client;
     }
 
-    /** Returns the options of a client: callbacks run in virtual time if there is any. */
-    protected final QuorateOptions options(String owner) {
-        QuorateOptions options = QuorateOptions.builder()
+    /** Returns a builder for a client: callbacks run in virtual time if there is any. */
+    protected final Quorate.Builder options(String owner) {
+        Quorate.Builder options = Quorate.builder()
                 .ownerName(owner)
                 .sessionTimeout(fixture.sessionTimeout())
-                .namespace(fixture.namespace())
-                .build();
-        Optional<Executor> callbacks = fixture.virtualTime().map(world -> world.newEventLoop("callbacks of " + owner));
-        return callbacks
-                .map(value -> options.toBuilder().callbackExecutor(value).build())
-                .orElse(options);
+                .namespace(fixture.namespace());
+        virtualCallbacks(owner).ifPresent(options::callbackExecutor);
+        return options;
+    }
+
+    /** Returns a new executor for the callbacks of a client, if the fixture has virtual time. */
+    protected final Optional<Executor> virtualCallbacks(String owner) {
+        return fixture.virtualTime().map(world -> world.newEventLoop("callbacks of " + owner));
     }
 
     /** Returns the session of a client. */

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.config.ConfigOptions;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
@@ -138,9 +137,8 @@ final class CircuitBreakerParametersTest {
     @EnumSource
     void parameterIsSetByALiveConfiguration(Parameter parameter) {
         ModelFixture model = new ModelFixture(1, Duration.ZERO);
-        Quorate client = model.await(Quorate.openAsync(
-                model.backend(),
-                QuorateOptions.builder().callbackExecutor(Runnable::run).build()));
+        Quorate client =
+                model.await(Quorate.builder().callbackExecutor(Runnable::run).openAsync(model.backend()));
         CircuitBreaker breaker = client.circuitBreaker("payments");
         ConfigWatcher<CircuitBreakerOptions> watcher = client.watchConfig(
                 "breakers/payments", ConfigOptions.builder(DEFAULTS.codec()).build());

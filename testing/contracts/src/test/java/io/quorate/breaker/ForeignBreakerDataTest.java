@@ -8,7 +8,6 @@ import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.spi.Session;
 import io.quorate.spi.testing.ModelFixture;
 import java.io.IOException;
@@ -26,12 +25,10 @@ final class ForeignBreakerDataTest {
     private static final Key STATE = ROOT.child("state");
 
     private final ModelFixture model = new ModelFixture(1, Duration.ofMillis(3));
-    private final Quorate client = model.await(Quorate.openAsync(
-            model.backend(),
-            QuorateOptions.builder()
-                    .sessionTimeout(model.sessionTimeout())
-                    .callbackExecutor(model.time().newEventLoop("callbacks"))
-                    .build()));
+    private final Quorate client = model.await(Quorate.builder()
+            .sessionTimeout(model.sessionTimeout())
+            .callbackExecutor(model.time().newEventLoop("callbacks"))
+            .openAsync(model.backend()));
     private final Session session = model.await(client.session());
     private final CircuitBreaker breaker = client.circuitBreaker("payments");
 

@@ -14,7 +14,6 @@ import io.quorate.OutcomeUnknownException;
 import io.quorate.Quorate;
 import io.quorate.QuorateException.Outcome;
 import io.quorate.QuorateListener;
-import io.quorate.QuorateOptions;
 import io.quorate.SessionClosedException;
 import io.quorate.lease.LockLease;
 import io.quorate.spi.BackendView;
@@ -251,8 +250,8 @@ final class GuardedBackendTest {
 
     @Test
     void waiterInLineIsServedWhileTheGuardIsOpen() {
-        Quorate outside = client(Quorate.openAsync(model.newBackend(), options()));
-        Quorate inside = client(Quorate.openAsync(guard, options()));
+        Quorate outside = client(options().openAsync(model.newBackend()));
+        Quorate inside = client(options().openAsync(guard));
         LockLease held = await(outside.lock("orders").acquireAsync());
         CompletableFuture<LockLease> between = outside.lock("orders").acquireAsync();
         pass(Duration.ofSeconds(1));
@@ -453,11 +452,8 @@ final class GuardedBackendTest {
         return await(guard.open(model.options("tester")));
     }
 
-    private QuorateOptions options() {
-        return QuorateOptions.builder()
-                .sessionTimeout(model.sessionTimeout())
-                .callbackExecutor(Runnable::run)
-                .build();
+    private Quorate.Builder options() {
+        return Quorate.builder().sessionTimeout(model.sessionTimeout()).callbackExecutor(Runnable::run);
     }
 
     private Quorate client(CompletableFuture<Quorate> opening) {

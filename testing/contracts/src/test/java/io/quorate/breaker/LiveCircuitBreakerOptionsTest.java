@@ -3,7 +3,6 @@ package io.quorate.breaker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.config.ConfigOptions;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
@@ -32,9 +31,7 @@ final class LiveCircuitBreakerOptionsTest {
 
     @BeforeEach
     void follow() {
-        client = model.await(Quorate.openAsync(
-                model.backend(),
-                QuorateOptions.builder().callbackExecutor(Runnable::run).build()));
+        client = model.await(Quorate.builder().callbackExecutor(Runnable::run).openAsync(model.backend()));
         breaker = client.circuitBreaker("payments");
         watcher = client.watchConfig(
                 "breakers/payments", ConfigOptions.builder(DEFAULTS.codec()).build());

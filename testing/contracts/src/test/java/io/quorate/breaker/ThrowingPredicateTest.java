@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.BackendUnavailableException;
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.testing.ModelFixture;
@@ -38,12 +37,10 @@ final class ThrowingPredicateTest {
             ModelFixture model = new ModelFixture(seed, Duration.ofMillis(seed % 4));
             RandomGenerator random = model.time().random();
             ThrowingOnce fault = new ThrowingOnce(random.nextInt(50), random);
-            Quorate client = model.await(Quorate.openAsync(
-                    model.backend(),
-                    QuorateOptions.builder()
-                            .sessionTimeout(model.sessionTimeout())
-                            .callbackExecutor(model.time().newEventLoop("callbacks"))
-                            .build()));
+            Quorate client = model.await(Quorate.builder()
+                    .sessionTimeout(model.sessionTimeout())
+                    .callbackExecutor(model.time().newEventLoop("callbacks"))
+                    .openAsync(model.backend()));
             CircuitBreaker breaker = client.circuitBreaker("payments", config(code, fault));
             breaker.onChange(change -> at(UserCode.LISTENER, code, fault));
             boolean[] healthy = {true};

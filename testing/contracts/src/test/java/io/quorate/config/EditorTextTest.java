@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Bytes;
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.breaker.CircuitBreakerOptions;
 import io.quorate.spi.testing.ModelFixture;
 import java.io.ByteArrayInputStream;
@@ -69,11 +68,9 @@ final class EditorTextTest {
     Path directory;
 
     private final ModelFixture model = new ModelFixture(1, Duration.ZERO);
-    private final Quorate client = model.await(Quorate.openAsync(
-            model.backend(),
-            QuorateOptions.builder()
-                    .callbackExecutor(model.time().newEventLoop("callbacks"))
-                    .build()));
+    private final Quorate client = model.await(Quorate.builder()
+            .callbackExecutor(model.time().newEventLoop("callbacks"))
+            .openAsync(model.backend()));
 
     @AfterEach
     void close() {

@@ -8,7 +8,6 @@ import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.QuorateException;
-import io.quorate.QuorateOptions;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.testing.ModelFixture;
@@ -34,12 +33,10 @@ final class ForeignDataTest {
     record Limit(int max) {}
 
     private final ModelFixture model = new ModelFixture(1, Duration.ZERO);
-    private final Quorate client = model.await(Quorate.openAsync(
-            model.backend(),
-            QuorateOptions.builder()
-                    .sessionTimeout(model.sessionTimeout())
-                    .callbackExecutor(Runnable::run)
-                    .build()));
+    private final Quorate client = model.await(Quorate.builder()
+            .sessionTimeout(model.sessionTimeout())
+            .callbackExecutor(Runnable::run)
+            .openAsync(model.backend()));
     private final Session session = model.await(client.session());
     private final ConfigPublisher publisher = client.configPublisher("shop");
 

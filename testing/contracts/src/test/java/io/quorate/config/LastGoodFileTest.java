@@ -3,7 +3,6 @@ package io.quorate.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
@@ -50,7 +49,7 @@ final class LastGoodFileTest {
                     .write(new ConfigPublisher.Content(99, ConfigEntries.ofText(Map.of("max", "" + IN_THE_FILE))));
             publish(model, published);
 
-            Quorate client = Quorate.openLazily(silentFor(silence, model), options(model));
+            Quorate client = options(model).openLazily(silentFor(silence, model));
             List<Integer> seen = new ArrayList<>();
             client.watchConfig(
                             NAME,
@@ -86,7 +85,7 @@ final class LastGoodFileTest {
         RandomGenerator random = model.time().random();
         Path path = directory.resolve("last-good");
         Path override = directory.resolve("override");
-        Quorate client = model.await(Quorate.openAsync(model.backend(), options(model)));
+        Quorate client = model.await(options(model).openAsync(model.backend()));
         client.watchConfig(
                 NAME,
                 limits().toBuilder()
@@ -131,16 +130,15 @@ final class LastGoodFileTest {
                 .build();
     }
 
-    private static QuorateOptions options(ModelFixture model) {
-        return QuorateOptions.builder()
+    private static Quorate.Builder options(ModelFixture model) {
+        return Quorate.builder()
                 .sessionTimeout(model.sessionTimeout())
-                .callbackExecutor(model.time().newEventLoop("callbacks"))
-                .build();
+                .callbackExecutor(model.time().newEventLoop("callbacks"));
     }
 
     private static void publish(ModelFixture model, String max) {
         if (!max.isEmpty()) {
-            Quorate publisher = model.await(Quorate.openAsync(model.newBackend(), options(model)));
+            Quorate publisher = model.await(options(model).openAsync(model.newBackend()));
             model.await(publisher
                     .configPublisher(NAME)
                     .publishAsync(ConfigUpdate.create().set("max", max)));

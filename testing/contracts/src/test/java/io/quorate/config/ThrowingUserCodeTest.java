@@ -3,7 +3,6 @@ package io.quorate.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.Subscription;
 import io.quorate.spi.EventLoop;
 import io.quorate.spi.Ticker;
@@ -81,12 +80,10 @@ final class ThrowingUserCodeTest {
             this.fault = new ThrowingOnce(random.nextInt(12), random);
             EventLoop callbacks =
                     new ThrowingScheduler(model.time().newEventLoop("callbacks"), () -> at(UserCode.SCHEDULER));
-            this.client = Quorate.openLazily(
-                    model.backend(),
-                    QuorateOptions.builder()
-                            .sessionTimeout(model.sessionTimeout())
-                            .callbackExecutor(callbacks)
-                            .build());
+            this.client = Quorate.builder()
+                    .sessionTimeout(model.sessionTimeout())
+                    .callbackExecutor(callbacks)
+                    .openLazily(model.backend());
             this.watcher = client.watchConfig(NAME, options());
             watcher.onChange(change -> at(UserCode.CHANGE_LISTENER));
             watcher.onRejection(rejection -> at(UserCode.REJECTION_LISTENER));

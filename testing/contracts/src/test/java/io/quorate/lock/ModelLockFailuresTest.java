@@ -7,7 +7,6 @@ import io.quorate.BackendUnavailableException;
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.TooLargeException;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.Lease.SuspensionPolicy;
@@ -169,13 +168,12 @@ final class ModelLockFailuresTest {
     }
 
     private Quorate open(String owner, Executor callbacks, Key namespace) {
-        QuorateOptions options = QuorateOptions.builder()
+        Quorate.Builder options = Quorate.builder()
                 .ownerName(owner)
                 .sessionTimeout(fixture.sessionTimeout())
                 .namespace(namespace)
-                .callbackExecutor(callbacks)
-                .build();
-        return fixture.await(Quorate.openAsync(fixture.backend(), options));
+                .callbackExecutor(callbacks);
+        return fixture.await(options.openAsync(fixture.backend()));
     }
 
     private LockLease acquire(Quorate client, SuspensionPolicy policy) {

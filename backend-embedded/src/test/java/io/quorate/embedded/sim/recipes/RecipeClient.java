@@ -3,7 +3,6 @@ package io.quorate.embedded.sim.recipes;
 import io.quorate.BackendUnavailableException;
 import io.quorate.Quorate;
 import io.quorate.QuorateException;
-import io.quorate.QuorateOptions;
 import io.quorate.embedded.sim.ClientProcess;
 import io.quorate.embedded.sim.SimRandom;
 import io.quorate.embedded.sim.SimulatedEngine;
@@ -67,13 +66,11 @@ final class RecipeClient implements ClientProcess.Resident {
         this.isBackendUnreachable = isBackendUnreachable;
         this.process = engine.newProcess(number, this);
         this.eventLoop = process.newEventLoop("callbacks of " + name());
-        QuorateOptions options = QuorateOptions.builder()
+        Quorate.Builder options = Quorate.builder()
                 .ownerName(instanceName)
                 .sessionTimeout(Duration.ofMillis(engine.random().between(150, 900)))
-                .callbackExecutor(eventLoop)
-                .build();
-        this.quorate = Quorate.openLazily(
-                AlteredBackend.intercepting(new Remembering(process.newBackend()), watches), options);
+                .callbackExecutor(eventLoop);
+        this.quorate = options.openLazily(AlteredBackend.intercepting(new Remembering(process.newBackend()), watches));
     }
 
     /** A backend that remembers the newest session for the faults. */

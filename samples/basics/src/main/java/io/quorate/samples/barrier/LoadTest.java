@@ -1,7 +1,6 @@
 package io.quorate.samples.barrier;
 
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.barrier.DistributedBarrier;
 import io.quorate.samples.support.BackendArgument;
 import io.quorate.samples.support.Timeline;
@@ -51,8 +50,8 @@ public final class LoadTest {
     }
 
     private @Nullable Void generate(Backend backend, String name) throws InterruptedException {
-        QuorateOptions options = QuorateOptions.builder().ownerName(name).build();
-        try (Quorate quorate = Quorate.open(backend, options)) {
+        Quorate.Builder builder = Quorate.builder().ownerName(name);
+        try (Quorate quorate = builder.open(backend)) {
             timeline.tell(name, "is ready");
             DistributedBarrier barrier = quorate.barrier("load-test", 3);
             barrier.run(Duration.ofSeconds(30), () -> measure(name));

@@ -3,7 +3,6 @@ package io.quorate.samples.breaker;
 import io.quorate.BackendUnavailableException;
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.GuardedBackend;
 import io.quorate.breaker.GuardedBackendOptions;
@@ -51,8 +50,7 @@ public final class GuardedStore {
 
     private static void run(String uri, StallableLink cable) throws InterruptedException {
         try (GuardedBackend guarded = GuardedBackend.around(Backends.create(uri), CONFIG);
-                Quorate quorate = Quorate.open(
-                        guarded, QuorateOptions.builder().ownerName("shop").build())) {
+                Quorate quorate = Quorate.builder().ownerName("shop").open(guarded)) {
             CountDownLatch opened = whenever(guarded, CircuitBreaker.State.OPEN);
             CountDownLatch closed = whenever(guarded, CircuitBreaker.State.CLOSED);
             System.out.println("The guard is " + guarded.view().state());

@@ -1,7 +1,6 @@
 package io.quorate.samples.breaker;
 
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreakerOpenException;
 import io.quorate.breaker.CircuitBreakerOptions;
@@ -38,8 +37,7 @@ final class ShopClient implements Shop {
     }
 
     static ShopClient open(String name, Backend backend, URI service) throws InterruptedException {
-        return new ShopClient(
-                Quorate.open(backend, QuorateOptions.builder().ownerName(name).build()), service);
+        return new ShopClient(Quorate.builder().ownerName(name).open(backend), service);
     }
 
     @Override

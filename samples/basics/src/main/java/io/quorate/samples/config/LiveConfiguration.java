@@ -1,7 +1,6 @@
 package io.quorate.samples.config;
 
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.config.ConfigOptions;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigUpdate;
@@ -38,8 +37,7 @@ public final class LiveConfiguration {
     }
 
     private static void run(String uri) throws InterruptedException {
-        try (Quorate quorate =
-                Quorate.open(uri, QuorateOptions.builder().ownerName("shop-1").build())) {
+        try (Quorate quorate = Quorate.builder().ownerName("shop-1").open(uri)) {
             ConfigPublisher publisher = quorate.configPublisher("shop");
             ConfigPublisher.Publication good = publisher.publish(ConfigUpdate.create()
                     .set("pool/minSize", "2")

@@ -2,7 +2,6 @@ package io.quorate.samples.group;
 
 import io.quorate.Bytes;
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.Watcher;
 import io.quorate.group.GroupSnapshot;
 import io.quorate.samples.support.BackendArgument;
@@ -51,7 +50,7 @@ public final class SharedWork {
     }
 
     private static Quorate open(Backend backend, String name) throws InterruptedException {
-        return Quorate.open(backend, QuorateOptions.builder().ownerName(name).build());
+        return Quorate.builder().ownerName(name).open(backend);
     }
 
     private void awaitSize(Watcher<GroupSnapshot> workers, int size) throws InterruptedException {

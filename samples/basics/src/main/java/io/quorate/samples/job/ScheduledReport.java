@@ -4,7 +4,6 @@ import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.job.JobOptions;
 import io.quorate.job.JobRun;
 import io.quorate.job.JobSnapshot;
@@ -51,10 +50,8 @@ public final class ScheduledReport {
             timeline.tell(
                     "schedule", "is due at %s", schedule.next(Instant.EPOCH).orElseThrow());
         }
-        try (Quorate ana = Quorate.open(
-                        backend, QuorateOptions.builder().ownerName("ana").build());
-                Quorate ben = Quorate.open(
-                        backend, QuorateOptions.builder().ownerName("ben").build())) {
+        try (Quorate ana = Quorate.builder().ownerName("ana").open(backend);
+                Quorate ben = Quorate.builder().ownerName("ben").open(backend)) {
             ben.commit(Commit.builder().createOwned(REPORT, Bytes.utf8("none")).build());
             try (ScheduledJob first = job(ana, "ana", eachSecond);
                     ScheduledJob second = job(ben, "ben", eachSecond)) {

@@ -4,7 +4,6 @@ import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.leader.LeaderElection;
 import io.quorate.leader.LeaderElectionOptions;
 import io.quorate.leader.Leadership;
@@ -36,10 +35,8 @@ public final class LeaderOnlyJob {
     }
 
     private void run(Backend backend) throws InterruptedException {
-        try (Quorate ana = Quorate.open(
-                        backend, QuorateOptions.builder().ownerName("ana").build());
-                Quorate ben = Quorate.open(
-                        backend, QuorateOptions.builder().ownerName("ben").build())) {
+        try (Quorate ana = Quorate.builder().ownerName("ana").open(backend);
+                Quorate ben = Quorate.builder().ownerName("ben").open(backend)) {
             // Owned by a session, so that the story can be told again on the same server, even if this run is killed.
             ben.commit(Commit.builder().createOwned(REPORT, Bytes.utf8("none")).build());
             CountDownLatch doneByAna = new CountDownLatch(2);

@@ -2,7 +2,6 @@ package io.quorate.samples.lock;
 
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.remote.ZooKeeperBackend;
 import io.quorate.remote.ZooKeeperOptions;
 import io.quorate.remote.ZooKeeperOptions.AccessControl;
@@ -63,8 +62,7 @@ public final class EachBackend {
                 .accessControl(new AccessControl.CreatorOnly())
                 .build();
         try (Backend backend = ZooKeeperBackend.create(config);
-                Quorate quorate = Quorate.open(
-                        backend, QuorateOptions.builder().ownerName("shop-1").build())) {
+                Quorate quorate = Quorate.builder().ownerName("shop-1").open(backend)) {
             lock("on ZooKeeper, by somebody it knows", quorate);
         }
         System.out.println("Over TLS it would be " + overTls(config));

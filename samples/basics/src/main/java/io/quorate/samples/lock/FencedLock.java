@@ -6,7 +6,6 @@ import io.quorate.CommitFailedException;
 import io.quorate.Key;
 import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.lease.FencingGate;
 import io.quorate.lease.LockLease;
 import io.quorate.samples.support.SampleServer;
@@ -109,11 +108,6 @@ public final class FencedLock {
     }
 
     private Quorate open(String name, String uri) throws InterruptedException {
-        return Quorate.open(
-                uri,
-                QuorateOptions.builder()
-                        .ownerName(name)
-                        .sessionTimeout(sessionTimeout)
-                        .build());
+        return Quorate.builder().ownerName(name).sessionTimeout(sessionTimeout).open(uri);
     }
 }

@@ -1,7 +1,6 @@
 package io.quorate.samples.lock;
 
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.lease.LockLease;
 import io.quorate.lock.DistributedSemaphore;
 import io.quorate.lock.SemaphoreOptions;
@@ -97,6 +96,6 @@ public final class LimitedJobs {
     }
 
     private static Quorate open(Backend backend, String name) throws InterruptedException {
-        return Quorate.open(backend, QuorateOptions.builder().ownerName(name).build());
+        return Quorate.builder().ownerName(name).open(backend);
     }
 }

@@ -1,7 +1,6 @@
 package io.quorate.samples.lock;
 
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.lease.LockLease;
 import io.quorate.samples.support.BackendArgument;
 import io.quorate.spi.Backend;
@@ -26,10 +25,8 @@ public final class PoliteHolder {
     }
 
     private static void run(Backend backend) throws InterruptedException {
-        try (Quorate batch = Quorate.open(
-                        backend, QuorateOptions.builder().ownerName("batch").build());
-                Quorate operator = Quorate.open(
-                        backend, QuorateOptions.builder().ownerName("operator").build())) {
+        try (Quorate batch = Quorate.builder().ownerName("batch").open(backend);
+                Quorate operator = Quorate.builder().ownerName("operator").open(backend)) {
             LockLease lease = batch.lock("reports").acquire(Duration.ofSeconds(5));
             lease.onRevokeRequested(request -> {
                 System.out.println(request.requestedBy() + " asks: " + request.reason());

@@ -4,7 +4,6 @@ import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.lease.Contender;
 import io.quorate.lease.LockLease;
 import io.quorate.lock.DistributedReadWriteLock.WriteLease;
@@ -77,6 +76,6 @@ public final class SharedCatalog {
     }
 
     private static Quorate open(Backend backend, String name) throws InterruptedException {
-        return Quorate.open(backend, QuorateOptions.builder().ownerName(name).build());
+        return Quorate.builder().ownerName(name).open(backend);
     }
 }

@@ -2,7 +2,6 @@ package io.quorate.samples.metrics;
 
 import io.quorate.Quorate;
 import io.quorate.QuorateListener;
-import io.quorate.QuorateOptions;
 import io.quorate.leader.LeadershipEvent;
 import io.quorate.lease.LockEvent;
 import io.quorate.samples.support.BackendArgument;
@@ -47,8 +46,7 @@ public final class MeteredClient {
 
     private static void run(String uri) throws InterruptedException {
         Metrics metrics = new Metrics();
-        try (Quorate quorate =
-                Quorate.open(uri, QuorateOptions.builder().listener(metrics).build())) {
+        try (Quorate quorate = Quorate.builder().listener(metrics).open(uri)) {
             for (int order = 1; order <= 3; order++) {
                 quorate.lock("orders/" + order).acquire().close();
             }

@@ -4,7 +4,6 @@ import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.queue.TaskLease;
 import io.quorate.queue.TaskQueue;
 import io.quorate.queue.TaskQueueOptions;
@@ -66,7 +65,7 @@ public final class LabelPrinters {
     }
 
     private static Quorate open(Backend backend, String name) throws InterruptedException {
-        return Quorate.open(backend, QuorateOptions.builder().ownerName(name).build());
+        return Quorate.builder().ownerName(name).open(backend);
     }
 
     /** Works until there has been no task for two seconds. */

@@ -6,7 +6,6 @@ import io.quorate.CommitFailedException;
 import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.config.ConfigOptions;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
@@ -68,12 +67,10 @@ final class CountingMember {
                 throw new IllegalStateException("there was no quorum for ten minutes: " + member.status());
             }
             // A process that is killed keeps what it holds until its session has timed out.
-            QuorateOptions options = QuorateOptions.builder()
-                    .ownerName("member-" + config.id())
-                    .sessionTimeout(Duration.ofSeconds(4))
-                    .build();
+            Quorate.Builder builder =
+                    Quorate.builder().ownerName("member-" + config.id()).sessionTimeout(Duration.ofSeconds(4));
             try (Backend backend = member.backend();
-                    Quorate quorate = Quorate.open(backend, options)) {
+                    Quorate quorate = builder.open(backend)) {
                 new CountingMember(member, quorate).work();
             }
         } catch (InterruptedException e) {

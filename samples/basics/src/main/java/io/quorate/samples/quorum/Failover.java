@@ -4,7 +4,6 @@ import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.MemberStatus;
 import io.quorate.lease.LockLease;
@@ -114,7 +113,6 @@ public final class Failover {
     }
 
     private Quorate open(String name) throws InterruptedException {
-        return Quorate.open(
-                ensemble.backend(), QuorateOptions.builder().ownerName(name).build());
+        return Quorate.builder().ownerName(name).open(ensemble.backend());
     }
 }

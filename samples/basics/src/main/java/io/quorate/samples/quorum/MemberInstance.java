@@ -1,7 +1,6 @@
 package io.quorate.samples.quorum;
 
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.embedded.EnsembleMember;
 import io.quorate.embedded.MemberOptions;
 import io.quorate.lease.LockLease;
@@ -22,10 +21,8 @@ public final class MemberInstance {
                 throw new IllegalStateException("no quorum: " + member.status());
             }
             // After this time, the locks of a killed instance are free again.
-            QuorateOptions options = QuorateOptions.builder()
-                    .sessionTimeout(Duration.ofSeconds(5))
-                    .build();
-            try (Quorate quorate = Quorate.open(member.backend(), options)) {
+            Quorate.Builder builder = Quorate.builder().sessionTimeout(Duration.ofSeconds(5));
+            try (Quorate quorate = builder.open(member.backend())) {
                 work(quorate);
             }
         }

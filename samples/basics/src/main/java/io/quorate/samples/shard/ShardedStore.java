@@ -1,7 +1,6 @@
 package io.quorate.samples.shard;
 
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.samples.support.SampleServer;
 import io.quorate.samples.support.Timeline;
 import java.nio.file.Files;
@@ -39,9 +38,7 @@ public final class ShardedStore {
         try (StoreProcess ana = StoreProcess.start("ana", server, directory);
                 StoreProcess ben = StoreProcess.start("ben", server, directory);
                 StoreProcess cleo = StoreProcess.start("cleo", server, directory);
-                Quorate quorate = Quorate.open(
-                        server.uri(),
-                        QuorateOptions.builder().ownerName("client").build());
+                Quorate quorate = Quorate.builder().ownerName("client").open(server.uri());
                 StoreClient store = new StoreClient(quorate)) {
             List.of(ana, ben, cleo).forEach(this::introduce);
             timeline.tell("client", "sees %s", store.awaitInstances(3));

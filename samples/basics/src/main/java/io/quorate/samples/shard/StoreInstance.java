@@ -4,7 +4,6 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.shard.Shard;
 import io.quorate.shard.ShardMap;
 import io.quorate.shard.ShardOptions;
@@ -53,19 +52,16 @@ public final class StoreInstance {
                     "an instance takes its name, the URI of a backend, a timeout and a directory; to see the story run "
                             + ShardedStore.class.getName());
         }
-        QuorateOptions options = QuorateOptions.builder()
-                .ownerName(args[0])
-                .sessionTimeout(Duration.parse(args[2]))
-                .build();
-        new StoreInstance(Path.of(args[3])).run(args[1], options);
+        Quorate.Builder builder = Quorate.builder().ownerName(args[0]).sessionTimeout(Duration.parse(args[2]));
+        new StoreInstance(Path.of(args[3])).run(args[1], builder);
     }
 
-    private void run(String uri, QuorateOptions options) throws Exception {
+    private void run(String uri, Quorate.Builder builder) throws Exception {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", this::answer);
         server.start();
         String address = "127.0.0.1:" + server.getAddress().getPort();
-        try (Quorate quorate = Quorate.open(uri, options);
+        try (Quorate quorate = builder.open(uri);
                 ShardOwner owner = quorate.shardOwner(
                         CARTS,
                         SHARDS,

@@ -2,7 +2,6 @@ package io.quorate.samples.value;
 
 import io.quorate.Bytes;
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.samples.support.BackendArgument;
 import io.quorate.spi.Backend;
 import io.quorate.value.AtomicValue;
@@ -39,7 +38,7 @@ public final class TicketSale {
     }
 
     private static Quorate open(Backend backend, String name) throws InterruptedException {
-        return Quorate.open(backend, QuorateOptions.builder().ownerName(name).build());
+        return Quorate.builder().ownerName(name).open(backend);
     }
 
     private static void sell(String office, Quorate quorate) throws InterruptedException {

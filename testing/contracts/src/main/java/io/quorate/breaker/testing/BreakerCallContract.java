@@ -217,13 +217,7 @@ abstract class BreakerCallContract extends OneBreakerWorld {
     /** The callbacks run on the thread that changes the state, which is the strictest case. */
     @Test
     void changeThatAListenerCausesIsReportedAfterItsCause() {
-        CircuitBreaker breaker = breaker(
-                open(
-                        "a",
-                        options -> options.toBuilder()
-                                .callbackExecutor(Runnable::run)
-                                .build()),
-                LASTING);
+        CircuitBreaker breaker = breaker(open("a", options -> options.callbackExecutor(Runnable::run)), LASTING);
         breaker.onChange(
                 change -> breaker.reconfigure(LASTING.toBuilder().enabled(false).build()));
         List<CircuitBreaker.State> states = new CopyOnWriteArrayList<>();

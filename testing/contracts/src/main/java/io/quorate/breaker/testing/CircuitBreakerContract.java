@@ -56,7 +56,8 @@ public abstract class CircuitBreakerContract extends BreakerCallContract {
     void callsOfAllInstancesTogetherOpenTheBreaker() {
         CircuitBreaker a = breaker(open("a"), MAJORITY);
         CircuitBreaker b = breaker(open("b"), MAJORITY);
-        Watcher<SortedMap<String, BreakerSnapshot>> operator = open("operator").watchCircuitBreakers();
+        Watcher<SortedMap<String, BreakerSnapshot>> operator =
+                open("operator").admin().watchCircuitBreakers();
         fail(a, 10);
         fail(b, 10);
 
@@ -306,12 +307,7 @@ public abstract class CircuitBreakerContract extends BreakerCallContract {
     void callbackOnTheOnlyThreadMayWaitForAnOverride() throws Exception {
         assumeRealTime();
         OneThread callbacks = new OneThread();
-        CircuitBreaker breaker = breaker(
-                open(
-                        "a",
-                        options ->
-                                options.toBuilder().callbackExecutor(callbacks).build()),
-                QUICK);
+        CircuitBreaker breaker = breaker(open("a", options -> options.callbackExecutor(callbacks)), QUICK);
 
         callbacks.call(() -> {
             breaker.override(ManualOverride.forcedOpen("maintenance", Duration.ofHours(1)));

@@ -450,9 +450,7 @@ public abstract class ScheduledJobContract extends JobContract {
     @Test
     void runThatGivesUpAtOnceIsNoFailure() {
         assumeRealTime();
-        Quorate client = open(
-                "a",
-                options -> options.toBuilder().callbackExecutor(Runnable::run).build());
+        Quorate client = open("a", options -> options.callbackExecutor(Runnable::run));
         ScheduledJob closing = start(client, EACH_MINUTE, log.obedient("a"), options -> options.closeGrace(BRIEFLY));
         advanceToRun(minute(1));
 

@@ -546,8 +546,7 @@ public abstract class LeaderElectionContract extends LeadershipContract {
     void clientMayBeClosedInACallbackOnTheOnlyThread() {
         assumeRealTime();
         OneThread callbacks = new OneThread();
-        Quorate client = open(
-                "a", options -> options.toBuilder().callbackExecutor(callbacks).build());
+        Quorate client = open("a", options -> options.callbackExecutor(callbacks));
         LeaderElection election = client.leaderElectionAsync(
                 NAME,
                 new ManualBody(log, true),

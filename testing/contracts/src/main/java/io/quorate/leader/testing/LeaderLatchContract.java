@@ -594,8 +594,7 @@ public abstract class LeaderLatchContract extends LeadershipContract {
     void participantsAreListedInACallbackOnTheOnlyThread() throws Exception {
         assumeRealTime();
         OneThread callbacks = new OneThread();
-        Quorate client = open(
-                "a", options -> options.toBuilder().callbackExecutor(callbacks).build());
+        Quorate client = open("a", options -> options.callbackExecutor(callbacks));
         LeaderLatch latch = client.leaderLatch(NAME);
         latch.start();
         leads(latch);

@@ -140,8 +140,7 @@ abstract class BlockingLockContract extends JavaLockContract {
     void blockingCallsAnswerInACallbackOnTheOnlyThread() throws Exception {
         assumeRealTime();
         OneThread callbacks = new OneThread();
-        Quorate a = open(
-                "a", options -> options.toBuilder().callbackExecutor(callbacks).build());
+        Quorate a = open("a", options -> options.callbackExecutor(callbacks));
         acquire(a);
 
         assertThat(callbacks.call(() -> a.lock(NAME).view()).holders()).hasSize(1);

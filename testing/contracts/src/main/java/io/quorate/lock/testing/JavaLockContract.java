@@ -212,11 +212,7 @@ abstract class JavaLockContract extends OneLockWorld {
     void javaLockIsNotFreeWhileTheBackendIsSilent() throws Exception {
         assumeRealTime();
         fixture().require(Fault.HANG);
-        Quorate a = open(
-                "a",
-                options -> options.toBuilder()
-                        .operationTimeout(Duration.ofMillis(200))
-                        .build());
+        Quorate a = open("a", options -> options.operationTimeout(Duration.ofMillis(200)));
         Lock lock = a.lock(NAME).asJavaLock();
         Session session = session(a);
         fixture().hang(session);

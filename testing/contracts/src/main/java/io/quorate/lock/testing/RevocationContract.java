@@ -65,12 +65,12 @@ public abstract class RevocationContract extends RecipeContract {
         eventually(() -> await(operator.lock(NAME).viewAsync()).all().size() == 2, "b waits");
         Contender holder = await(operator.lock(NAME).viewAsync()).holder().orElseThrow();
 
-        assertThat(await(operator.evictAsync(holder))).isTrue();
+        assertThat(await(operator.admin().evict(holder))).isTrue();
 
         assertThat(await(next).token()).isGreaterThan(lease.token());
         eventually(() -> lost.equals(List.of(LossCause.ENTRY_DELETED)), "the holder learns why");
         assertThat(lease.isHeld()).isFalse();
-        assertThat(await(operator.evictAsync(holder))).as("it has left").isFalse();
+        assertThat(await(operator.admin().evict(holder))).as("it has left").isFalse();
     }
 
     @Test
@@ -83,7 +83,8 @@ public abstract class RevocationContract extends RecipeContract {
         eventually(() -> await(second.viewAsync()).waiters().size() == 1, "b waits");
 
         assertThat(await(open("operator")
-                        .evictAsync(await(second.viewAsync()).holder().orElseThrow())))
+                        .admin()
+                        .evict(await(second.viewAsync()).holder().orElseThrow())))
                 .isTrue();
 
         assertThat(await(second.awaitAsync()).term()).isGreaterThan(term.term());
@@ -225,11 +226,7 @@ public abstract class RevocationContract extends RecipeContract {
     void requestWithoutAnAnswerMayHaveReachedTheHolders() {
         assumeRealTime();
         fixture().require(Fault.HANG);
-        Quorate a = open(
-                "a",
-                options -> options.toBuilder()
-                        .operationTimeout(Duration.ofMillis(200))
-                        .build());
+        Quorate a = open("a", options -> options.operationTimeout(Duration.ofMillis(200)));
         Session session = session(a);
         fixture().hang(session);
 

@@ -363,12 +363,7 @@ public abstract class SemaphoreContract extends RecipeContract {
     void blockingCallsAnswerInACallbackOnTheOnlyThread() throws Exception {
         assumeRealTime();
         OneThread callbacks = new OneThread();
-        DistributedSemaphore semaphore = semaphore(
-                open(
-                        "a",
-                        options ->
-                                options.toBuilder().callbackExecutor(callbacks).build()),
-                1);
+        DistributedSemaphore semaphore = semaphore(open("a", options -> options.callbackExecutor(callbacks)), 1);
 
         callbacks.call(() -> {
             semaphore.setPermits(3);

@@ -95,8 +95,7 @@ public abstract class CallbackExecutorContract extends RecipeContract {
     }
 
     private HostileExecutor newExecutor(String owner) {
-        HostileExecutor made =
-                HostileExecutor.on(options(owner).callbackExecutor().orElse(Runnable::run), seed());
+        HostileExecutor made = HostileExecutor.on(virtualCallbacks(owner).orElse(Runnable::run), seed());
         executors.add(made);
         return made;
     }
@@ -104,16 +103,14 @@ public abstract class CallbackExecutorContract extends RecipeContract {
     private Quorate openErratic(String owner) {
         HostileExecutor executor = newExecutor(owner);
         executor.beErratic();
-        return open(
-                owner, options -> options.toBuilder().callbackExecutor(executor).build());
+        return open(owner, options -> options.callbackExecutor(executor));
     }
 
     @ParameterizedTest
     @EnumSource
     void refusedGrantIsGivenBackAndItsFutureFails(UserFailure refusal) {
         HostileExecutor executor = newExecutor("a");
-        Quorate a = open(
-                "a", options -> options.toBuilder().callbackExecutor(executor).build());
+        Quorate a = open("a", options -> options.callbackExecutor(executor));
         Quorate b = open("b");
         executor.refuse(refusal);
         for (Recipe recipe : RECIPES) {
@@ -131,8 +128,7 @@ public abstract class CallbackExecutorContract extends RecipeContract {
     @Test
     void grantThatTheExecutorDropsEndsWithItsFuture() {
         HostileExecutor executor = newExecutor("a");
-        Quorate a = open(
-                "a", options -> options.toBuilder().callbackExecutor(executor).build());
+        Quorate a = open("a", options -> options.callbackExecutor(executor));
         Quorate b = open("b");
         executor.drop();
         for (Recipe recipe : RECIPES) {
@@ -156,8 +152,7 @@ public abstract class CallbackExecutorContract extends RecipeContract {
     @Test
     void taskThatDoesNotReachItsConsumerReturnsToTheQueue() {
         HostileExecutor executor = newExecutor("a");
-        Quorate a = open(
-                "a", options -> options.toBuilder().callbackExecutor(executor).build());
+        Quorate a = open("a", options -> options.callbackExecutor(executor));
         TaskQueue queue = open("b").taskQueue(NAME);
         await(queue.putAsync(Bytes.utf8("task")));
 
@@ -245,12 +240,7 @@ public abstract class CallbackExecutorContract extends RecipeContract {
                 told.add(event.getClass().getSimpleName());
             }
         };
-        Quorate a = open(
-                "a",
-                options -> options.toBuilder()
-                        .callbackExecutor(executor)
-                        .listener(listener)
-                        .build());
+        Quorate a = open("a", options -> options.callbackExecutor(executor).listener(listener));
         List<String> expected = new ArrayList<>();
         for (int round = 0; round < ROUNDS; round++) {
             await(acquire(a).closeAsync());

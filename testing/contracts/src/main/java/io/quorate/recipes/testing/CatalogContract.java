@@ -3,9 +3,9 @@ package io.quorate.recipes.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.Admin.Catalog;
+import io.quorate.Admin.Kind;
 import io.quorate.Bytes;
-import io.quorate.Catalog;
-import io.quorate.Catalog.Kind;
 import io.quorate.Quorate;
 import io.quorate.SessionId;
 import io.quorate.Watcher;
@@ -47,7 +47,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** The contract of {@link Quorate#catalog()}. A backend's test module extends this class and supplies a fixture. */
+/**
+ * The contract of {@link io.quorate.Admin#catalog()}. A backend's test module extends this class and supplies a
+ * fixture.
+ */
 public abstract class CatalogContract extends RecipeContract {
 
     private static final Duration LONG = Duration.ofMinutes(5);
@@ -92,8 +95,8 @@ public abstract class CatalogContract extends RecipeContract {
                 .collect(Collectors.toMap(
                         Function.identity(),
                         kind -> new TreeSet<>(List.of("shop/" + kind.name().toLowerCase(Locale.ROOT)))));
-        eventually(() -> await(client.catalogAsync()).names().equals(expected), "the catalog has every name");
-        assertThat(await(client.catalogAsync()).isComplete()).isTrue();
+        eventually(() -> await(client.admin().catalog()).names().equals(expected), "the catalog has every name");
+        assertThat(await(client.admin().catalog()).isComplete()).isTrue();
         arrival.cancel(false);
     }
 
@@ -102,10 +105,10 @@ public abstract class CatalogContract extends RecipeContract {
         Quorate a = open("a");
         Quorate b = open("b");
         Quorate operator = open("operator");
-        Watcher<SortedMap<String, QueueView>> locks = operator.watchQueues(Kind.LOCK);
-        Watcher<SortedMap<String, QueueView>> shared = operator.watchQueues(Kind.READ_WRITE_LOCK);
-        Watcher<SortedMap<String, QueueView>> semaphores = operator.watchQueues(Kind.SEMAPHORE);
-        Watcher<SortedMap<String, QueueView>> leaderships = operator.watchQueues(Kind.LEADERSHIP);
+        Watcher<SortedMap<String, QueueView>> locks = operator.admin().watchQueues(Kind.LOCK);
+        Watcher<SortedMap<String, QueueView>> shared = operator.admin().watchQueues(Kind.READ_WRITE_LOCK);
+        Watcher<SortedMap<String, QueueView>> semaphores = operator.admin().watchQueues(Kind.SEMAPHORE);
+        Watcher<SortedMap<String, QueueView>> leaderships = operator.admin().watchQueues(Kind.LEADERSHIP);
 
         LockLease lease = await(a.lock("shop/1").acquireAsync());
         CompletableFuture<LockLease> next = b.lock("shop/1").acquireAsync();
@@ -127,19 +130,21 @@ public abstract class CatalogContract extends RecipeContract {
         await(next).close();
         await(second).close();
         eventually(() -> locks.current().isEmpty(), "nobody uses it");
-        assertThatThrownBy(() -> operator.watchQueues(Kind.CONFIG)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> operator.admin().watchQueues(Kind.CONFIG))
+                .isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
     void watchersFollowTheOtherRecipesByName() {
         Quorate a = open("a");
         Quorate operator = open("operator");
-        Watcher<SortedMap<String, JobSnapshot>> jobs = operator.watchJobs();
-        Watcher<SortedMap<String, QueueView>> turns = operator.watchQueues(Kind.JOB);
-        Watcher<SortedMap<String, GroupSnapshot>> groups = operator.watchGroups();
-        Watcher<SortedMap<String, ShardMap>> shards = operator.watchShards();
-        Watcher<SortedMap<String, ConfigPublisher.Content>> configs = operator.watchConfigs();
-        Watcher<SortedMap<String, List<Instance>>> instances = operator.watchConfigInstances();
+        Watcher<SortedMap<String, JobSnapshot>> jobs = operator.admin().watchJobs();
+        Watcher<SortedMap<String, QueueView>> turns = operator.admin().watchQueues(Kind.JOB);
+        Watcher<SortedMap<String, GroupSnapshot>> groups = operator.admin().watchGroups();
+        Watcher<SortedMap<String, ShardMap>> shards = operator.admin().watchShards();
+        Watcher<SortedMap<String, ConfigPublisher.Content>> configs =
+                operator.admin().watchConfigs();
+        Watcher<SortedMap<String, List<Instance>>> instances = operator.admin().watchConfigInstances();
 
         a.scheduledJobAsync(
                         "shop/report",
@@ -201,7 +206,7 @@ public abstract class CatalogContract extends RecipeContract {
         LockLease lease = await(ana.lock("shop/1").acquireAsync());
         Quorate operator = openLazily("operator");
 
-        OpenSession found = await(operator.sessionsAsync()).stream()
+        OpenSession found = await(operator.admin().sessions()).stream()
                 .filter(session -> session.id().equals(session(ana).id()))
                 .findFirst()
                 .orElseThrow();
@@ -220,7 +225,7 @@ public abstract class CatalogContract extends RecipeContract {
         LockLease lease = await(ana.lock("shop/1").acquireAsync());
         Quorate operator = openLazily("operator");
 
-        CompletableFuture<Void> end = operator.endSessionAsync(session(ana).id());
+        CompletableFuture<Void> end = operator.admin().endSession(session(ana).id());
         try {
             await(end);
         } catch (UnsupportedOperationException e) {
@@ -232,7 +237,7 @@ public abstract class CatalogContract extends RecipeContract {
         await(operator.lock("shop/1").acquireAsync()).close();
         eventually(() -> !lease.isHeld(), "ana knows that she has lost the lock");
         await(ana.lock("shop/2").acquireAsync()).close();
-        await(operator.endSessionAsync(new SessionId(Long.MAX_VALUE)));
+        await(operator.admin().endSession(new SessionId(Long.MAX_VALUE)));
     }
 
     @Test
@@ -242,7 +247,7 @@ public abstract class CatalogContract extends RecipeContract {
         List<String> names = List.of("a", "a/b", "a/b/c", "a~", "~0", "a~1/~", "Größe 7", ticket, "a/" + ticket + "/c");
         names.forEach(name -> await(client.atomicLong(name).addAndGetAsync(1)));
 
-        Catalog catalog = await(client.catalogAsync());
+        Catalog catalog = await(client.admin().catalog());
 
         assertThat(catalog.names(Kind.ATOMIC_LONG)).containsExactlyInAnyOrderElementsOf(names);
         assertThat(catalog.names(Kind.LOCK)).isEmpty();

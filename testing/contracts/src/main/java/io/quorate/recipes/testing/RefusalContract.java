@@ -260,7 +260,7 @@ public abstract class RefusalContract extends RecipeContract {
     }
 
     private Quorate openClient() {
-        Quorate client = Quorate.openLazily(limited, options("client"));
+        Quorate client = options("client").openLazily(limited);
         clients().add(client);
         return client;
     }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.Subscription;
 import io.quorate.spi.Session;
 import java.time.Duration;
@@ -73,12 +72,11 @@ public final class ModelSimulation {
 
     /** Opens a client whose callbacks run on an event loop of its own. */
     public Quorate open(String owner) {
-        QuorateOptions options = QuorateOptions.builder()
+        Quorate.Builder options = Quorate.builder()
                 .ownerName(owner)
                 .sessionTimeout(fixture.sessionTimeout())
-                .callbackExecutor(world.newEventLoop("callbacks of " + owner))
-                .build();
-        Quorate client = fixture.await(Quorate.openAsync(fixture.newBackend(), options));
+                .callbackExecutor(world.newEventLoop("callbacks of " + owner));
+        Quorate client = fixture.await(options.openAsync(fixture.newBackend()));
         clients.add(client);
         return client;
     }

@@ -230,11 +230,7 @@ public abstract class IdContract extends RecipeContract {
     void reservedIdsAreAvailableWithoutTheBackend() throws InterruptedException {
         assumeRealTime();
         fixture().require(Fault.HANG);
-        Quorate client = open(
-                "a",
-                options -> options.toBuilder()
-                        .operationTimeout(Duration.ofMillis(50))
-                        .build());
+        Quorate client = open("a", options -> options.operationTimeout(Duration.ofMillis(50)));
         IdGenerator generator = client.idGenerator(NAME);
         all.add(await(generator.nextAsync()));
         Session session = session(client);

@@ -140,11 +140,7 @@ public abstract class ValueContract extends RecipeContract {
     void timeOutSaysWhetherAnAdditionMayCount() {
         assumeRealTime();
         fixture().require(Fault.HANG);
-        Quorate client = open(
-                "a",
-                options -> options.toBuilder()
-                        .operationTimeout(Duration.ofMillis(50))
-                        .build());
+        Quorate client = open("a", options -> options.operationTimeout(Duration.ofMillis(50)));
         DistributedAtomicLong number = client.atomicLong(NAME);
         await(number.addAndGetAsync(1));
         Session session = session(client);

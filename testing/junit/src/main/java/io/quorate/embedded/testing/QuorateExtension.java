@@ -3,13 +3,13 @@ package io.quorate.embedded.testing;
 import static io.quorate.internal.Printable.printable;
 
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.EnsembleOptions;
 import io.quorate.embedded.ZooKeeperPort;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Parameter;
 import java.time.Duration;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -55,7 +55,7 @@ public final class QuorateExtension
     private static final int MAX_OWNER_NAME = 100;
 
     /** The settings, unless an annotation overrides them. */
-    private record Settings(EnsembleOptions config, QuorateOptions options, boolean checksLeaks) {}
+    private record Settings(EnsembleOptions config, Consumer<Quorate.Builder> options, boolean checksLeaks) {}
 
     private static final String ENSEMBLE = "ensemble";
     private static final String RUN = "run";
@@ -94,14 +94,15 @@ public final class QuorateExtension
     }
 
     /**
-     * Returns this extension with other client options. Each client gets its own owner name, which contains the name of
-     * the test.
+     * Returns this extension with other settings for its clients, which the function sets on their builder. Each client
+     * gets its own owner name, which contains the name of the test.
      *
      * @throws IllegalStateException if the extension was not created by {@link #inMemory} or {@link #of}
      */
-    public QuorateExtension withOptions(QuorateOptions options) {
+    public QuorateExtension withOptions(Consumer<Quorate.Builder> options) {
         Settings settings = fixed();
-        return new QuorateExtension(new Settings(settings.config(), options, settings.checksLeaks()));
+        return new QuorateExtension(
+                new Settings(settings.config(), settings.options().andThen(options), settings.checksLeaks()));
     }
 
     /**
@@ -122,8 +123,8 @@ public final class QuorateExtension
         return fixed;
     }
 
-    private static QuorateOptions defaultOptions(Duration sessionTimeout) {
-        return QuorateOptions.builder().sessionTimeout(sessionTimeout).build();
+    private static Consumer<Quorate.Builder> defaultOptions(Duration sessionTimeout) {
+        return builder -> builder.sessionTimeout(sessionTimeout);
     }
 
     // ---- settings
@@ -256,11 +257,13 @@ public final class QuorateExtension
     }
 
     private Quorate open(Parameter parameter, TestEnsemble ensemble, ExtensionContext context) {
-        QuorateOptions options = settings(context).options().toBuilder()
-                .ownerName(ownerName(parameter, ensemble, context))
-                .build();
+        Quorate.Builder builder = Quorate.builder();
+        settings(context).options().accept(builder);
+        String owner = ownerName(parameter, ensemble, context);
         try {
-            return context.getTestMethod().isPresent() ? run(context).open(options) : ensemble.open(options, true);
+            return context.getTestMethod().isPresent()
+                    ? run(context).open(builder, owner)
+                    : ensemble.open(builder, owner, true);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ParameterResolutionException("interrupted while a client was opened", e);

@@ -3,7 +3,6 @@ package io.quorate.embedded.testing;
 import static io.quorate.internal.Printable.printable;
 
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.EnsembleOptions;
 import io.quorate.embedded.ZooKeeperPort;
@@ -142,10 +141,10 @@ public final class TestEnsemble implements AutoCloseable {
     // ---- clients
 
     /** Opens a client. {@code keeps} says whether it outlives the test. */
-    Quorate open(QuorateOptions options, boolean keeps) throws InterruptedException {
+    Quorate open(Quorate.Builder builder, String owner, boolean keeps) throws InterruptedException {
         EmbeddedBackend backend = controls().newClient();
-        Quorate quorate = Quorate.open(backend, options);
-        clients.put(quorate, new TestClient(options.ownerName(), quorate, backend, keeps));
+        Quorate quorate = builder.ownerName(owner).open(backend);
+        clients.put(quorate, new TestClient(owner, quorate, backend, keeps));
         return quorate;
     }
 

@@ -1,7 +1,6 @@
 package io.quorate.embedded.testing;
 
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.embedded.MemberStatus;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -29,9 +28,9 @@ final class TestRun {
         return ensemble;
     }
 
-    Quorate open(QuorateOptions options) throws InterruptedException {
-        owners.add(options.ownerName());
-        return ensemble.open(options, false);
+    Quorate open(Quorate.Builder builder, String owner) throws InterruptedException {
+        owners.add(owner);
+        return ensemble.open(builder, owner, false);
     }
 
     /**

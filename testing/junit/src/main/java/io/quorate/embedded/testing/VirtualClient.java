@@ -3,7 +3,6 @@ package io.quorate.embedded.testing;
 import static io.quorate.internal.Printable.printable;
 
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.embedded.member.HeapBudget;
 import io.quorate.embedded.session.ClientSession;
 import io.quorate.embedded.session.EmbeddedBackend;
@@ -19,6 +18,7 @@ import io.quorate.spi.Ticker;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +45,7 @@ public final class VirtualClient {
     private final VirtualEventLoops eventLoops;
     private final FrontEnd frontEnd;
     private final Remembering backend;
-    private final QuorateOptions options;
+    private final Executor callbacks;
     private @Nullable Quorate quorate;
     private @Nullable ClientSession session;
     private long skippedNanos;
@@ -71,10 +71,7 @@ public final class VirtualClient {
                 HEAP);
         this.backend = new Remembering(new EmbeddedBackend(
                 frontEnd, () -> new BackendView("virtual", true, List.of()), CompletableFuture::new, client -> {}));
-        this.options = QuorateOptions.builder()
-                .ownerName(name)
-                .callbackExecutor(eventLoops.open("callbacks of " + name))
-                .build();
+        this.callbacks = eventLoops.open("callbacks of " + name);
     }
 
     /** Returns the name of the process, which is also its owner name in queues. */
@@ -82,27 +79,25 @@ public final class VirtualClient {
         return name;
     }
 
-    /** Returns the client of this process, with {@link #options()}. The first call opens it. */
+    /** Returns the client of this process, from {@link #builder()}. The first call opens it. */
     public Quorate quorate() {
         Quorate present = quorate;
         if (present == null) {
-            present = Quorate.openLazily(backend, options);
+            present = builder().openLazily(backend);
             quorate = present;
         }
         return present;
     }
 
     /**
-     * Returns the options for a client in this process. Do not change the callback executor, which runs callbacks and
+     * Returns a new builder for a client in this process. Do not change the callback executor, which runs callbacks and
      * blocking calls in virtual time.
      */
-    public QuorateOptions options() {
-        return options;
+    public Quorate.Builder builder() {
+        return Quorate.builder().ownerName(name).callbackExecutor(callbacks);
     }
 
-    /**
-     * Returns the backend of this process, for {@link Quorate#open(Backend, QuorateOptions)} with {@link #options()}.
-     */
+    /** Returns the backend of this process, on which you open a client from {@link #builder()}. */
     public Backend backend() {
         return backend;
     }

@@ -7,7 +7,6 @@ import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.QuorateOptions;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.MemberStatus;
 import io.quorate.lease.LockLease;
@@ -323,9 +322,7 @@ class QuorateExtensionTest {
 
         @Test
         void keepsASession(EmbeddedEnsemble ensemble) throws Exception {
-            OPENED.add(Quorate.open(
-                    ensemble.backend(),
-                    QuorateOptions.builder().ownerName("forgotten").build()));
+            OPENED.add(Quorate.builder().ownerName("forgotten").open(ensemble.backend()));
             OPENED.get(0).lock("orders").acquire();
         }
     }
@@ -342,10 +339,8 @@ class QuorateExtensionTest {
         static final CountDownLatch END = new CountDownLatch(1);
 
         @RegisterExtension
-        static final QuorateExtension QUORATE = QuorateExtension.inMemory(1)
-                .withOptions(QuorateOptions.builder()
-                        .operationTimeout(Duration.ofMillis(200))
-                        .build());
+        static final QuorateExtension QUORATE =
+                QuorateExtension.inMemory(1).withOptions(builder -> builder.operationTimeout(Duration.ofMillis(200)));
 
         @Test
         void keepsAThread(Quorate client) throws Exception {

@@ -211,7 +211,7 @@ final class VirtualEnsembleTest {
     void clientOpensAndClosesInVirtualTime() throws InterruptedException {
         try (VirtualEnsemble ensemble = VirtualEnsemble.start(1)) {
             VirtualClient process = ensemble.client("app");
-            try (Quorate quorate = Quorate.open(process.backend(), process.options())) {
+            try (Quorate quorate = process.builder().open(process.backend())) {
                 assertThat(quorate.get(Key.of("/a"))).isEmpty();
             }
         }

@@ -122,7 +122,7 @@ public final class ArchitectureRules {
                         "io.quorate.queue..",
                         "io.quorate.shard..",
                         "io.quorate.value..")
-                .or(isOneOf(Set.of("io.quorate.Quorate", "io.quorate.QuorateOptions")));
+                .or(isOneOf(Set.of("io.quorate.Quorate", "io.quorate.Quorate$Builder", "io.quorate.Admin")));
     }
 
     /** Returns the rule that only the named classes read a clock or sleep. */

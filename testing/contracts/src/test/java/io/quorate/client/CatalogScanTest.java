@@ -1,12 +1,18 @@
-package io.quorate;
+package io.quorate.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.Catalog.Kind;
+import io.quorate.Admin.Catalog;
+import io.quorate.Admin.Kind;
+import io.quorate.Key;
+import io.quorate.Quorate;
 import io.quorate.spi.testing.BackendFixture;
 import io.quorate.spi.testing.ModelFixture;
 import io.quorate.testing.RecipeContract;
+import io.quorate.value.SharedValues;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** A catalog of many names is complete, or says that it is not. */
@@ -38,6 +44,8 @@ final class CatalogScanTest extends RecipeContract {
     }
 
     private Catalog scan(Quorate client, int limit) {
-        return await(new CatalogScan(session(client), limit).run());
+        Map<Kind, List<Key>> roots =
+                Map.of(Kind.ATOMIC_LONG, List.of(SharedValues.LONGS), Kind.ID_GENERATOR, List.of(SharedValues.IDS));
+        return await(new CatalogScan<>(session(client), roots, limit).run(Catalog::new));
     }
 }

@@ -1,29 +1,15 @@
-package io.quorate.spring;
+package io.quorate.client;
 
 import io.quorate.QuorateListener;
-import io.quorate.QuorateOptions;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Stream;
 
 /** Passes each event to several listeners. */
 final class ListenerChain implements QuorateListener {
 
     private final List<QuorateListener> listeners;
 
-    private ListenerChain(Set<QuorateListener> listeners) {
+    ListenerChain(List<QuorateListener> listeners) {
         this.listeners = List.copyOf(listeners);
-    }
-
-    /** Returns the options with more listeners, each of which receives the events once. */
-    static QuorateOptions add(QuorateOptions options, Stream<QuorateListener> more) {
-        Set<QuorateListener> all = new LinkedHashSet<>();
-        options.listener().ifPresent(all::add);
-        more.forEach(all::add);
-        return all.isEmpty()
-                ? options
-                : options.toBuilder().listener(new ListenerChain(all)).build();
     }
 
     /** Calls all listeners, even if some throw. The client logs the first exception. */

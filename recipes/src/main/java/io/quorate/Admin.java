@@ -1,0 +1,290 @@
+package io.quorate;
+
+import static io.quorate.internal.Printable.printable;
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.breaker.BreakerProjection;
+import io.quorate.breaker.BreakerSnapshot;
+import io.quorate.breaker.Breakers;
+import io.quorate.client.AdminRequests;
+import io.quorate.config.ConfigKeys;
+import io.quorate.config.ConfigPublisher;
+import io.quorate.config.ContentProjection;
+import io.quorate.config.InstancesProjection;
+import io.quorate.group.GroupProjection;
+import io.quorate.group.GroupSnapshot;
+import io.quorate.job.JobProjection;
+import io.quorate.job.JobSnapshot;
+import io.quorate.lease.Contender;
+import io.quorate.lease.QueueView;
+import io.quorate.lock.QueuesProjection;
+import io.quorate.recipe.Projection;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.shard.ShardKeys;
+import io.quorate.shard.ShardMap;
+import io.quorate.shard.ShardMapProjection;
+import io.quorate.spi.BackendView;
+import io.quorate.spi.OpenSession;
+import io.quorate.value.SharedValues;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * The operations for operators and their tools: they list and watch all recipes, and take locks and sessions away from
+ * their owners. {@link Quorate#admin()} returns the instance of a client. Safe for use by many threads.
+ *
+ * <p>No method blocks. A future completes on the callback executor, at the latest after the operation timeout, so you
+ * may {@linkplain CompletableFuture#join() join} it outside a callback. If the time is over, a read fails with
+ * {@link TimeoutExceededException}, and a change with {@link OutcomeUnknownException} because it may have happened.
+ * Once the client is closed, futures fail with {@link SessionClosedException}.
+ */
+public final class Admin {
+
+    /** The kinds of recipes. */
+    public enum Kind {
+        /** See {@link Quorate#lock}. */
+        LOCK,
+        /** See {@link Quorate#readWriteLock}. */
+        READ_WRITE_LOCK,
+        /** See {@link Quorate#semaphore}. */
+        SEMAPHORE,
+        /** See {@link Quorate#leaderLatch} and {@link Quorate#leaderElection}. */
+        LEADERSHIP,
+        /** See {@link Quorate#joinGroup}. */
+        GROUP,
+        /** See {@link Quorate#scheduledJob}. */
+        JOB,
+        /** See {@link Quorate#shardOwner}. */
+        SHARDS,
+        /** See {@link Quorate#registerService}. */
+        SERVICE,
+        /** See {@link Quorate#taskQueue}. */
+        TASK_QUEUE,
+        /** See {@link Quorate#latch}. */
+        LATCH,
+        /** See {@link Quorate#barrier}. */
+        BARRIER,
+        /** See {@link Quorate#atomicLong}. */
+        ATOMIC_LONG,
+        /** See {@link Quorate#atomicValue}. */
+        ATOMIC_VALUE,
+        /** See {@link Quorate#idGenerator}. */
+        ID_GENERATOR,
+        /** See {@link Quorate#configPublisher}. */
+        CONFIG,
+        /** See {@link Quorate#circuitBreaker}. */
+        CIRCUIT_BREAKER
+    }
+
+    /**
+     * The names of all locks and other recipes, as {@link #catalog()} found them. The names of one kind may be from a
+     * slightly later moment than those of another.
+     *
+     * <p>Locks and other recipes without lasting data are listed while a client uses them. Their names may remain for
+     * some minutes after that, depending on the backend.
+     *
+     * @param names the names of each kind; every kind has an entry
+     * @param isComplete false if there are more than 10,000 names of a kind, of which some are missing
+     */
+    public record Catalog(Map<Kind, SortedSet<String>> names, boolean isComplete) {
+
+        /** Copies the names. */
+        public Catalog {
+            Map<Kind, SortedSet<String>> copy = new EnumMap<>(Kind.class);
+            for (Kind kind : Kind.values()) {
+                copy.put(
+                        kind,
+                        Collections.unmodifiableSortedSet(new TreeSet<>(names.getOrDefault(kind, new TreeSet<>()))));
+            }
+            names = Collections.unmodifiableMap(copy);
+        }
+
+        /** Returns the names of a kind in alphabetical order, as they were given to {@link Quorate}. */
+        public SortedSet<String> names(Kind kind) {
+            return names.getOrDefault(kind, Collections.emptySortedSet());
+        }
+
+        @Override
+        public String toString() {
+            return printable("Catalog" + names + (isComplete ? "" : ", incomplete"));
+        }
+    }
+
+    private final RecipeContext context;
+    private final AdminRequests requests;
+
+    Admin(RecipeContext context, AdminRequests requests) {
+        this.context = context;
+        this.requests = requests;
+    }
+
+    /** Describes the members or servers of the backend. An unavailable backend is an answer, not a failure. */
+    public CompletableFuture<BackendView> describe() {
+        return requests.describe();
+    }
+
+    /**
+     * Lists the names of all recipes on the backend and namespace of the client. It takes several requests, and more if
+     * many names have a slash.
+     */
+    public CompletableFuture<Catalog> catalog() {
+        Map<Kind, List<Key>> roots = new EnumMap<>(Kind.class);
+        for (Kind kind : Kind.values()) {
+            roots.put(kind, rootsOf(kind));
+        }
+        return requests.scan(roots, Catalog::new);
+    }
+
+    private static List<Key> rootsOf(Kind kind) {
+        return switch (kind) {
+            case LOCK -> List.of(QueueKeys.LOCKS);
+            case READ_WRITE_LOCK -> List.of(QueueKeys.READ_WRITE_LOCKS);
+            case SEMAPHORE -> List.of(QueueKeys.SEMAPHORES, QueueKeys.SEMAPHORE_PERMITS);
+            case LEADERSHIP -> List.of(QueueKeys.LEADERS);
+            case GROUP -> List.of(QueueKeys.GROUPS);
+            case JOB -> List.of(QueueKeys.JOBS, QueueKeys.JOB_ENTRIES);
+            case SHARDS -> List.of(QueueKeys.SHARDS);
+            case SERVICE -> List.of(QueueKeys.SERVICES);
+            case TASK_QUEUE -> List.of(QueueKeys.TASKS);
+            case LATCH -> List.of(QueueKeys.LATCHES);
+            case BARRIER -> List.of(QueueKeys.BARRIERS);
+            case ATOMIC_LONG -> List.of(SharedValues.LONGS);
+            case ATOMIC_VALUE -> List.of(SharedValues.VALUES);
+            case ID_GENERATOR -> List.of(SharedValues.IDS);
+            case CONFIG -> List.of(ConfigKeys.CONFIGURATIONS);
+            case CIRCUIT_BREAKER -> List.of(Breakers.ROOT);
+        };
+    }
+
+    /**
+     * Lists the open sessions of all clients with the entries that they own. It reads all entries of the namespace. On
+     * ZooKeeper, a session without entries is missing, and timeouts are not known.
+     */
+    public CompletableFuture<List<OpenSession>> sessions() {
+        return requests.sessions();
+    }
+
+    /**
+     * Removes a holder, a waiter or a leader from its queue.
+     *
+     * <p>The next client in the queue gets the lock at once. The evicted one learns of its loss within milliseconds,
+     * but until then it may go on working: only guards and fencing tokens stop its writes. If it still answers,
+     * {@linkplain io.quorate.lease.Contended#requestRevocation ask it to release} first.
+     *
+     * @param contender from a view of the queue, such as {@code lock("orders").view()}
+     * @return completes with false if the contender had left before
+     */
+    public CompletableFuture<Boolean> evict(Contender contender) {
+        return requests.evict(contender.owner(), contender.ticket());
+    }
+
+    /**
+     * Ends the session of any client, which loses all that it owns. Does nothing if the session has ended.
+     *
+     * <p>The client learns of it within milliseconds and continues with a new session. Until then it may go on working,
+     * as after {@link #evict}.
+     *
+     * @return fails with {@link UnsupportedOperationException} if the backend cannot do this, as ZooKeeper
+     */
+    public CompletableFuture<Void> endSession(SessionId session) {
+        return requests.endSession(requireNonNull(session, "session"));
+    }
+
+    /**
+     * Watches the holders and waiters of all locks, all read-write locks, all semaphores or all leaderships. The state
+     * maps the names of those that a client holds or waits for. The backend reports each acquisition and each release
+     * while the watcher is open.
+     *
+     * <p>Scheduled jobs have a queue as well: the holder is the instance that starts the next run, and the waiters are
+     * the others.
+     *
+     * @throws IllegalArgumentException if the kind has no queue of holders and waiters
+     * @throws SessionClosedException if the client is closed
+     */
+    public Watcher<SortedMap<String, QueueView>> watchQueues(Kind kind) {
+        context.ensureOpen();
+        return switch (kind) {
+            case LOCK -> watchQueues(QueueKeys.LOCKS, QueuesProjection.exclusive(QueueKeys.LOCKS));
+            case READ_WRITE_LOCK ->
+                watchQueues(QueueKeys.READ_WRITE_LOCKS, QueuesProjection.readWrite(QueueKeys.READ_WRITE_LOCKS));
+            case SEMAPHORE ->
+                watchQueues(
+                        QueueKeys.ALL_SEMAPHORES,
+                        QueuesProjection.semaphores(QueueKeys.SEMAPHORES, QueueKeys.SEMAPHORE_PERMITS));
+            case LEADERSHIP -> watchQueues(QueueKeys.LEADERS, QueuesProjection.exclusive(QueueKeys.LEADERS));
+            case JOB -> watchQueues(QueueKeys.JOBS, QueuesProjection.exclusive(QueueKeys.JOBS));
+            default -> throw new IllegalArgumentException(kind + " has no queue of holders and waiters");
+        };
+    }
+
+    private Watcher<SortedMap<String, QueueView>> watchQueues(Key root, QueuesProjection projection) {
+        return context.watch("queues below", root.toString(), root, projection);
+    }
+
+    /**
+     * Watches what the instances of each circuit breaker share: its state, and the calls of each instance. The state
+     * maps the names of the breakers that were ever open or have calls.
+     *
+     * @throws SessionClosedException if the client is closed
+     */
+    public Watcher<SortedMap<String, BreakerSnapshot>> watchCircuitBreakers() {
+        return watchAll("circuit breakers", Breakers.ROOT, BreakerProjection::new);
+    }
+
+    /**
+     * Watches all scheduled jobs by their names, without taking part in them.
+     *
+     * @throws SessionClosedException if the client is closed
+     */
+    public Watcher<SortedMap<String, JobSnapshot>> watchJobs() {
+        return watchAll("scheduled jobs", QueueKeys.JOB_ENTRIES, entry -> new JobProjection());
+    }
+
+    /**
+     * Watches all groups that have members, by their names.
+     *
+     * @throws SessionClosedException if the client is closed
+     */
+    public Watcher<SortedMap<String, GroupSnapshot>> watchGroups() {
+        return watchAll("groups", QueueKeys.GROUPS, GroupProjection::new);
+    }
+
+    /**
+     * Watches which instance owns which shard of all services with shards, by their names.
+     *
+     * @throws SessionClosedException if the client is closed
+     */
+    public Watcher<SortedMap<String, ShardMap>> watchShards() {
+        return watchAll("shards", QueueKeys.SHARDS, root -> new ShardMapProjection(new ShardKeys(root)));
+    }
+
+    /**
+     * Watches the contents of all published configurations by their names.
+     *
+     * @throws SessionClosedException if the client is closed
+     */
+    public Watcher<SortedMap<String, ConfigPublisher.Content>> watchConfigs() {
+        return watchAll("configurations", ConfigKeys.CONFIGURATIONS, ContentProjection::new);
+    }
+
+    /**
+     * Watches which instance runs which revision of all configurations, by the names of the configurations.
+     *
+     * @throws SessionClosedException if the client is closed
+     */
+    public Watcher<SortedMap<String, List<ConfigPublisher.Status.Instance>>> watchConfigInstances() {
+        return watchAll("instances of configurations", ConfigKeys.STATUSES, root -> new InstancesProjection());
+    }
+
+    private <T> Watcher<SortedMap<String, T>> watchAll(
+            String what, Key recipes, Function<Key, Projection<T>> projectionOfOne) {
+        return context.watch("all " + what, recipes.toString(), recipes, Projection.byName(recipes, projectionOfOne));
+    }
+}

@@ -1,0 +1,118 @@
+package io.quorate.client;
+
+import io.quorate.Commit;
+import io.quorate.CommitFailedException;
+import io.quorate.Key;
+import io.quorate.OutcomeUnknownException;
+import io.quorate.QuorateException;
+import io.quorate.SessionId;
+import io.quorate.Subscription;
+import io.quorate.TimeoutExceededException;
+import io.quorate.recipe.Failures;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.spi.BackendView;
+import io.quorate.spi.OpenSession;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/**
+ * Carries out the requests of operators. Each future completes on the callback executor, at the latest after the
+ * operation timeout or when the client closes. Safe for use by many threads.
+ */
+public final class AdminRequests {
+
+    private final RecipeContext context;
+    private final SessionSource sessions;
+
+    AdminRequests(RecipeContext context, SessionSource sessions) {
+        this.context = context;
+        this.sessions = sessions;
+    }
+
+    /** Describes the members or servers of the backend. */
+    public CompletableFuture<BackendView> describe() {
+        return read("the description of the backend", sessions::describe);
+    }
+
+    /**
+     * Lists the names below the given keys.
+     *
+     * @param roots the keys above all names of each kind of recipe
+     * @param catalog creates the result from the names, and whether they are complete
+     */
+    public <K, C> CompletableFuture<C> scan(
+            Map<K, List<Key>> roots, BiFunction<Map<K, SortedSet<String>>, Boolean, C> catalog) {
+        return read(
+                "the catalog",
+                () -> context.call(session -> new CatalogScan<>(session, roots, CatalogScan.LIMIT).run(catalog)));
+    }
+
+    /** Lists the open sessions of all clients. */
+    public CompletableFuture<List<OpenSession>> sessions() {
+        return read("the list of sessions", sessions::allSessions);
+    }
+
+    /** Deletes the ticket of an owner. The future completes with false if the ticket was gone. */
+    public CompletableFuture<Boolean> evict(String owner, Key ticket) {
+        Commit removal = Commit.builder().delete(ticket).build();
+        return change(
+                "evicting " + owner,
+                () -> context.call(session -> session.commit(removal)
+                        .thenApply(result -> true)
+                        .exceptionallyCompose(
+                                failure -> CommitFailedException.Reason.NO_SUCH_KEY.isReasonOf(Failures.cause(failure))
+                                        ? CompletableFuture.completedFuture(false)
+                                        : CompletableFuture.failedFuture(failure))));
+    }
+
+    /** Ends the session of any client. */
+    public CompletableFuture<Void> endSession(SessionId session) {
+        return change("ending session " + session, () -> sessions.endSession(session));
+    }
+
+    private <T> CompletableFuture<T> read(String what, Supplier<CompletableFuture<T>> request) {
+        return send(what, request, UnaryOperator.identity());
+    }
+
+    private <T> CompletableFuture<T> change(String what, Supplier<CompletableFuture<T>> request) {
+        return send(
+                what,
+                request,
+                cause -> new OutcomeUnknownException(
+                        what + " was not confirmed and may have happened; it does no harm to try again", cause));
+    }
+
+    /**
+     * Sends a request, and cancels it if no answer arrives in time.
+     *
+     * @param unanswered turns the reason for the cancellation into the failure that the caller sees
+     */
+    private <T> CompletableFuture<T> send(
+            String what, Supplier<CompletableFuture<T>> request, UnaryOperator<QuorateException> unanswered) {
+        if (context.isClosed()) {
+            return CompletableFuture.failedFuture(SessionSource.clientClosed());
+        }
+        CompletableFuture<T> answer = request.get();
+        CompletableFuture<T> result = answer.copy();
+        Duration timeout = context.operationTimeout();
+        Subscription timer = context.schedule(
+                timeout,
+                () -> result.completeExceptionally(
+                        unanswered.apply(new TimeoutExceededException(what, timeout, "the backend did not answer"))));
+        // The timer ends with the client, but a request to the backend itself may not.
+        Subscription closing = context.onCloseLast(() -> CompletableFuture.completedFuture(
+                result.completeExceptionally(unanswered.apply(SessionSource.clientClosed()))));
+        var unused = result.whenComplete((value, failure) -> {
+            timer.close();
+            closing.close();
+            answer.cancel(false);
+        });
+        return context.onCallbackExecutor(result);
+    }
+}
