@@ -1,0 +1,283 @@
+package io.quorate.recipe;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.BackendUnavailableException;
+import io.quorate.Key;
+import io.quorate.QuorateException;
+import io.quorate.Subscription;
+import io.quorate.TimeoutExceededException;
+import io.quorate.Watcher;
+import io.quorate.internal.EscapingLogger;
+import io.quorate.spi.Session;
+import io.quorate.spi.SessionState;
+import io.quorate.spi.Watch;
+import io.quorate.spi.WatchBatch;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * The part that all watchers share: a watch from session to session, the latest state with its age, and the threads
+ * that wait for a state. Extend it if a state does not follow from a batch alone; otherwise use {@link CachingWatcher}.
+ * Safe for use by many threads.
+ *
+ * @param <T> the state; immutable
+ */
+public abstract class AbstractWatcher<T> extends Recipe implements Watcher<T> {
+
+    private static final Logger log = EscapingLogger.of(AbstractWatcher.class);
+
+    private final PersistentWatch watch;
+    private final Listeners<T> listeners = newListeners();
+
+    /** One future for each thread that waits. The next state or the close completes them. */
+    private final Set<CompletableFuture<Boolean>> blocked = ConcurrentHashMap.newKeySet();
+
+    /** The unfinished futures of {@link #awaitAsync}, which the close fails. */
+    private final Queue<CompletableFuture<T>> awaited = new ConcurrentLinkedQueue<>();
+
+    /** Since when the state may be out of date, on the client's ticker; {@code null} while it is kept up to date. */
+    private volatile @Nullable Long outdatedSince;
+
+    private volatile @Nullable QuorateException lastFailure;
+    private Subscription sessionState = () -> {};
+
+    /**
+     * Creates a watcher that {@link #begin()} starts.
+     *
+     * @param kind the kind of recipe for messages, such as {@code group}
+     * @param root the key to watch, with everything below it
+     */
+    @SuppressWarnings("this-escape") // The watch calls its listener only after the start.
+    protected AbstractWatcher(RecipeHost host, String kind, String name, Key root) {
+        super(host, "watcher of " + kind, name);
+        this.watch = new PersistentWatch(context(), serialExecutor(), root, Watch.Scope.SUBTREE, new Updates());
+        this.outdatedSince = context().ticker().nanos();
+    }
+
+    /**
+     * Applies a batch, on the serial executor. Must not block.
+     *
+     * @return the state to publish; {@code null} if there is no new one, or if the subclass publishes it later
+     */
+    protected abstract @Nullable T apply(WatchBatch batch);
+
+    /** Called on the serial executor for each session, before its first batch. Must not block. */
+    protected void onSession(Session session) {}
+
+    /** Called on the serial executor after each failed attempt to watch. Must not block. */
+    protected void onUnavailable() {}
+
+    /** Makes a state current. Calls must not overlap. */
+    protected final void publish(T state) {
+        listeners.setState(state);
+        wakeBlocked();
+    }
+
+    /** Returns the latest state, or {@code null} before the first. */
+    protected final @Nullable T latestOrNull() {
+        return listeners.state();
+    }
+
+    /** Returns why there is no state yet, for messages. Any thread may call it. */
+    protected String whyNoState() {
+        QuorateException cause = lastFailure;
+        return cause == null ? "the backend has not answered yet" : String.valueOf(cause.getMessage());
+    }
+
+    /** Makes sure that the first batch is not older than the start. */
+    final void requireLatest() {
+        watch.requireLatest();
+    }
+
+    /** Adds a listener of states, which receives the latest one first. */
+    final Subscription onState(Consumer<? super T> listener) {
+        return listeners.add(listener);
+    }
+
+    @Override
+    protected void onStart() {
+        watch.connect();
+    }
+
+    @Override
+    protected CompletableFuture<?> onClose() {
+        watch.close();
+        sessionState.close();
+        markOutdated();
+        wakeBlocked();
+        if (!awaited.isEmpty()) {
+            // After the callbacks that are waiting, which may still find the state that they await.
+            callbacks().execute(() -> awaited.forEach(this::failAsClosed));
+        }
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    protected RecipeState runningState() {
+        return isConnected() ? RecipeState.ACTIVE : RecipeState.JOINING;
+    }
+
+    @Override
+    public Optional<Throwable> lastFailure() {
+        return Optional.ofNullable(lastFailure);
+    }
+
+    @Override
+    public T current() {
+        T state = listeners.state();
+        if (state == null) {
+            throw new BackendUnavailableException(
+                    this + " has read nothing yet: " + whyNotYet() + "; await the first state at the start",
+                    lastFailure);
+        }
+        return state;
+    }
+
+    @Override
+    public T await(Predicate<? super T> condition, Duration atMost) throws InterruptedException {
+        requireNonNull(condition, "condition");
+        requireNonNull(atMost, "atMost");
+        context().ensureNotInEventLoop();
+        long begun = context().ticker().nanos();
+        while (true) {
+            // First, so that a state that arrives while the condition runs is not missed.
+            CompletableFuture<Boolean> change = new CompletableFuture<>();
+            blocked.add(change);
+            try {
+                T state = listeners.state();
+                if (state != null && condition.test(state)) {
+                    return state;
+                }
+                ensureOpen();
+                Duration left = atMost.minusNanos(context().ticker().nanos() - begun);
+                context()
+                        .await(
+                                left,
+                                () -> change,
+                                () -> new TimeoutExceededException("waiting for " + this, atMost, whyNotYet()));
+            } finally {
+                blocked.remove(change);
+            }
+        }
+    }
+
+    @Override
+    public CompletableFuture<T> awaitAsync(Predicate<? super T> condition) {
+        requireNonNull(condition, "condition");
+        CompletableFuture<T> result = new CompletableFuture<>();
+        awaited.add(result);
+        if (isClosed()) {
+            awaited.remove(result);
+            failAsClosed(result);
+            return result;
+        }
+        Subscription subscription = listeners.add(state -> {
+            try {
+                if (condition.test(state)) {
+                    result.complete(state);
+                }
+            } catch (Throwable e) {
+                result.completeExceptionally(e);
+            }
+        });
+        var unused = result.whenComplete((state, failure) -> {
+            subscription.close();
+            awaited.remove(result);
+        });
+        return result;
+    }
+
+    private void failAsClosed(CompletableFuture<T> result) {
+        try {
+            ensureOpen();
+        } catch (RuntimeException closed) {
+            result.completeExceptionally(closed);
+        }
+    }
+
+    @Override
+    public Duration age() {
+        Long since = outdatedSince;
+        // Never zero, which would say that the state is up to date.
+        return since == null
+                ? Duration.ZERO
+                : Duration.ofNanos(Math.max(1, context().ticker().nanos() - since));
+    }
+
+    private void wakeBlocked() {
+        blocked.forEach(change -> change.complete(true));
+    }
+
+    private void markOutdated() {
+        if (outdatedSince == null) {
+            outdatedSince = context().ticker().nanos();
+        }
+    }
+
+    private String whyNotYet() {
+        QuorateException cause = lastFailure;
+        if (isClosed()) {
+            return "its watcher is closed";
+        }
+        if (listeners.state() == null) {
+            return whyNoState();
+        }
+        return cause == null ? "no state has met the condition" : String.valueOf(cause.getMessage());
+    }
+
+    /** Applies the updates of the watch, on the serial executor. */
+    private final class Updates implements PersistentWatch.Listener {
+
+        @Override
+        public void onSession(Session session) {
+            sessionState.close();
+            sessionState = session.onState(state -> {
+                if (state != SessionState.CONNECTED) {
+                    serialExecutor().execute(AbstractWatcher.this::markOutdated);
+                }
+            });
+            AbstractWatcher.this.onSession(session);
+        }
+
+        @Override
+        public void onBatch(WatchBatch batch) {
+            T state = apply(batch);
+            if (lastFailure != null) {
+                lastFailure = null;
+                log.info("The {} can read it again", AbstractWatcher.this);
+            }
+            if (watch.isConnected()) {
+                // After each reconnection, a batch shows that the state is up to date again.
+                outdatedSince = null;
+            }
+            if (state != null) {
+                publish(state);
+            }
+        }
+
+        @Override
+        public void onUnavailable(QuorateException cause) {
+            if (lastFailure == null) {
+                log.warn("The {} cannot read it, and keeps trying: {}", AbstractWatcher.this, cause.getMessage());
+            }
+            lastFailure = cause;
+            markOutdated();
+            AbstractWatcher.this.onUnavailable();
+        }
+
+        @Override
+        public void onClosed(QuorateException cause) {
+            var unused = closeAsync();
+        }
+    }
+}
