@@ -2,7 +2,7 @@ package io.quorate.embedded;
 
 import static io.quorate.internal.Printable.printable;
 
-import io.quorate.embedded.member.Life;
+import io.quorate.embedded.member.Lifecycle;
 import io.quorate.embedded.member.Member;
 import io.quorate.embedded.session.ClosableEventLoop;
 import io.quorate.embedded.zab.MemberChange;
@@ -91,7 +91,7 @@ final class ChangeRequests {
     /** Called on each tick. */
     void update(Member member) {
         all.removeIf(request -> request.done.isDone());
-        if (member.life() == Life.HALTED) {
+        if (member.life() == Lifecycle.HALTED) {
             fail(new IllegalStateException("member " + member.id() + " has halted: look at its status"));
         } else if (member.isServing()) {
             all.forEach(request -> prepareAndAsk(member, request));

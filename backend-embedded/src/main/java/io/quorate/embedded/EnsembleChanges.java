@@ -25,7 +25,7 @@ record EnsembleChanges(
         Logger log,
         MemberOptions config,
         PeerTrust trust,
-        Membership membership,
+        MemberSupervisor membership,
         Supplier<TcpNetwork> network,
         Supplier<ClosableEventLoop> eventLoops) {
 

@@ -67,7 +67,7 @@ public final class EnsembleMember implements AutoCloseable {
     private final SecureRandom random;
     private final long life;
     private final AddressBook addresses;
-    private final Membership membership;
+    private final MemberSupervisor membership;
     private final EnsembleDirectory directory;
     private final Host host;
     private final PeerTrust trust;
@@ -92,7 +92,7 @@ public final class EnsembleMember implements AutoCloseable {
         // Greater than that of any earlier life, unless the clock was set back, and different from it even then.
         this.life = (environment.wallMillis(id).getAsLong() << LIFE_SHIFT) | random.nextInt(1 << LIFE_SHIFT);
         this.addresses = new AddressBook(config.addresses());
-        this.membership = new Membership(config, addresses, this::network);
+        this.membership = new MemberSupervisor(config, addresses, this::network);
         this.directory = EnsembleDirectory.ofOneMember(
                 new DirectoryDisks(config.directory()), config.members().size(), cluster, () -> membership.beginsAsNew);
         this.host = new Host(
@@ -167,7 +167,7 @@ public final class EnsembleMember implements AutoCloseable {
         try {
             begin();
             // While the directory is being recovered there is nothing else to do.
-            boolean unused = Rehearsal.run();
+            boolean unused = WarmUp.run();
             host.awaitStarted(() -> "the directory was not recovered within " + config.startTimeout() + ": " + status()
                     + "; the member is closed. Look at its disk, then create another one");
             return this;

@@ -1,6 +1,6 @@
 package io.quorate.embedded;
 
-import io.quorate.embedded.member.Life;
+import io.quorate.embedded.member.Lifecycle;
 import io.quorate.embedded.member.Member;
 import io.quorate.embedded.zab.MemberList;
 import io.quorate.spi.BackendView;
@@ -64,12 +64,12 @@ final class EnsembleStatus extends Host.Supervisor {
 
     private void lookWhetherStarted(List<Member> running) {
         // A member that still reads its directory may find a mistake there.
-        if (running.stream().anyMatch(member -> member.life() == Life.RECOVERING)) {
+        if (running.stream().anyMatch(member -> member.life() == Lifecycle.RECOVERING)) {
             return;
         }
         for (Member member : running) {
             Throwable failure = member.failure();
-            if (member.life() == Life.HALTED && failure != null && preventsStart(failure, running)) {
+            if (member.life() == Lifecycle.HALTED && failure != null && preventsStart(failure, running)) {
                 update(running);
                 started.completeExceptionally(failure);
             }
@@ -77,7 +77,7 @@ final class EnsembleStatus extends Host.Supervisor {
         if (running.stream().anyMatch(Member::takesWrites)) {
             update(running);
             started.complete(null);
-        } else if (running.stream().allMatch(member -> member.life() == Life.RUNNING)) {
+        } else if (running.stream().allMatch(member -> member.life() == Lifecycle.RUNNING)) {
             checkForLostData(running);
         }
     }
@@ -87,7 +87,7 @@ final class EnsembleStatus extends Host.Supervisor {
      */
     private boolean preventsStart(Throwable failure, List<Member> running) {
         long halted =
-                running.stream().filter(member -> member.life() == Life.HALTED).count();
+                running.stream().filter(member -> member.life() == Lifecycle.HALTED).count();
         return options.members() - halted < quorum() || DataDirectoryException.isMistake(failure);
     }
 

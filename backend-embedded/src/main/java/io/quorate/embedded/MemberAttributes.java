@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** The attributes of a member over JMX. Thread-safe. */
-record MemberAttributes(MemberOptions config, Membership membership, TcpNetwork network)
+record MemberAttributes(MemberOptions config, MemberSupervisor membership, TcpNetwork network)
         implements EnsembleMemberMXBean {
 
     private static final MemberStatus.Disk NO_DISK = new MemberStatus.Disk(0, 0, Duration.ZERO, Duration.ZERO);

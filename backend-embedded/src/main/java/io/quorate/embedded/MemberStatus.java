@@ -1,7 +1,7 @@
 package io.quorate.embedded;
 
-import io.quorate.embedded.member.DiskFigures;
-import io.quorate.embedded.member.Life;
+import io.quorate.embedded.member.DiskMetrics;
+import io.quorate.embedded.member.Lifecycle;
 import io.quorate.embedded.member.Member;
 import io.quorate.embedded.zab.RoleName;
 import io.quorate.internal.Printable;
@@ -117,7 +117,7 @@ public record MemberStatus(
     }
 
     private static BackendView.Role roleOf(Member member) {
-        if (member.life() != Life.RUNNING && member.life() != Life.STOPPING) {
+        if (member.life() != Lifecycle.RUNNING && member.life() != Lifecycle.STOPPING) {
             return BackendView.Role.UNREACHABLE;
         }
         if (!member.isServing()) {
@@ -169,7 +169,7 @@ public record MemberStatus(
      */
     public record Disk(long forces, long slowForces, Duration last, Duration longest) {
 
-        static Disk of(DiskFigures figures) {
+        static Disk of(DiskMetrics figures) {
             return new Disk(
                     figures.forces(),
                     figures.slowForces(),

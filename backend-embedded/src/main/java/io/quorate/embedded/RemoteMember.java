@@ -5,7 +5,7 @@ import io.quorate.embedded.session.Environment;
 import io.quorate.embedded.transport.AddressBook;
 import io.quorate.embedded.transport.Driving;
 import io.quorate.embedded.transport.PeerAddress;
-import io.quorate.embedded.transport.Standing;
+import io.quorate.embedded.transport.BootstrapStatus;
 import io.quorate.embedded.transport.TcpNetwork;
 import io.quorate.embedded.transport.TcpSettings;
 import java.io.IOException;
@@ -112,7 +112,7 @@ public final class RemoteMember {
                 addresses,
                 trust.security,
                 config.electionTimeout(),
-                () -> Standing.UNKNOWN,
+                () -> BootstrapStatus.UNKNOWN,
                 random,
                 Environment.PLAIN.monotonicNanos(config.id()),
                 Driving.NONE,

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.quorate.embedded.DataDirectoryException.Reason;
-import io.quorate.embedded.member.Life;
+import io.quorate.embedded.member.Lifecycle;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -476,7 +476,7 @@ final class DataDirectoryTest {
                             .host()
                             .onLoop(() ->
                                     ensemble.ensemble().host().members().get(0).life()))
-                    .isEqualTo(Life.RUNNING);
+                    .isEqualTo(Lifecycle.RUNNING);
         }
     }
 

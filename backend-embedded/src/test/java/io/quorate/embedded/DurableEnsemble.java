@@ -8,7 +8,7 @@ import io.quorate.embedded.log.Disk;
 import io.quorate.embedded.log.LogLimits;
 import io.quorate.embedded.member.DirectoryDisks;
 import io.quorate.embedded.member.EnsembleDisks;
-import io.quorate.embedded.member.Life;
+import io.quorate.embedded.member.Lifecycle;
 import io.quorate.embedded.member.Member;
 import io.quorate.embedded.tree.StateMachine;
 import io.quorate.spi.Backend;
@@ -275,7 +275,7 @@ final class DurableEnsemble implements AutoCloseable {
                     // Before there is a leader, members have the same state because none has applied anything.
                     return running.size() == members
                             && running.stream().anyMatch(Member::takesWrites)
-                            && running.stream().allMatch(member -> member.life() == Life.RUNNING)
+                            && running.stream().allMatch(member -> member.life() == Lifecycle.RUNNING)
                             && running.stream().map(Member::applied).distinct().count() == 1
                             && running.stream()
                                             .map(member -> member.state().digest())

@@ -8,7 +8,7 @@ import io.quorate.CommitResult;
 import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.Op;
-import io.quorate.linearizability.testing.History;
+import io.quorate.linearizability.testing.OperationHistory;
 import io.quorate.linearizability.testing.HistoryRecorder;
 import io.quorate.linearizability.testing.HistoryRecorder.Invocation;
 import io.quorate.linearizability.testing.VersionedStore;
@@ -90,7 +90,7 @@ final class Writers {
     }
 
     /** The beginning of what was done, which the checker can judge in little time. */
-    History<VersionedStore.Input, VersionedStore.Output> history() {
+    OperationHistory<VersionedStore.Input, VersionedStore.Output> history() {
         return recorder.history();
     }
 

@@ -37,18 +37,18 @@ final class Dispatcher {
     /** The name that stands for all children of a node. No node can have it. */
     private static final String ANY_CHILD = "\0";
 
-    private static final Comparator<Operation> ISSUE_ORDER = Comparator.comparingLong(op -> op.order);
+    private static final Comparator<PendingOperation> ISSUE_ORDER = Comparator.comparingLong(op -> op.order);
 
-    private final NavigableSet<Operation> open = new TreeSet<>(ISSUE_ORDER);
+    private final NavigableSet<PendingOperation> open = new TreeSet<>(ISSUE_ORDER);
 
     /**
      * The open operations by the paths that they write. The paths are sorted, so that those of a subtree are
      * neighbours.
      */
-    private final TreeMultimap<String, Operation> writers = byPath();
+    private final TreeMultimap<String, PendingOperation> writers = byPath();
 
     /** The open operations by the paths that they read. */
-    private final TreeMultimap<String, Operation> readers = byPath();
+    private final TreeMultimap<String, PendingOperation> readers = byPath();
 
     /** The number of open operations that end before the session does. */
     private int unfinished;
@@ -59,7 +59,7 @@ final class Dispatcher {
     private @Nullable QuorateException ended;
     private Runnable whenIdle = () -> {};
 
-    private static TreeMultimap<String, Operation> byPath() {
+    private static TreeMultimap<String, PendingOperation> byPath() {
         return TreeMultimap.create(Comparator.<String>naturalOrder(), ISSUE_ORDER);
     }
 
@@ -73,7 +73,7 @@ final class Dispatcher {
     }
 
     /** Accepts an operation and sends it, now or after the next reconnection. */
-    void submit(Operation op) {
+    void submit(PendingOperation op) {
         if (ended != null) {
             op.done = true;
             op.end(ended);
@@ -93,7 +93,7 @@ final class Dispatcher {
     }
 
     /** Marks an operation as decisive and resumes those that wait for it. */
-    void decisive(Operation op) {
+    void decisive(PendingOperation op) {
         op.decisive = true;
         resume(op.takeWaiting());
     }
@@ -102,13 +102,13 @@ final class Dispatcher {
      * Lets later reads pass an operation that starts again, because it has not taken effect yet. Later writes on the
      * same keys still wait for it.
      */
-    void letPass(Operation op) {
+    void letPass(PendingOperation op) {
         op.passable = true;
         resume(op.takeWaiting());
     }
 
     /** Removes an operation whose result is known. */
-    void done(Operation op) {
+    void done(PendingOperation op) {
         if (op.done) {
             return;
         }
@@ -136,8 +136,8 @@ final class Dispatcher {
         whenIdle = action;
     }
 
-    private void resume(Collection<Operation> operations) {
-        for (Operation op : operations) {
+    private void resume(Collection<PendingOperation> operations) {
+        for (PendingOperation op : operations) {
             if (!op.done && connected) {
                 op.send();
             }
@@ -148,11 +148,11 @@ final class Dispatcher {
      * Returns the earlier open operations that a write must follow, newest first. Operations that are left out have
      * taken effect once these have.
      */
-    List<Operation> ahead(Operation op) {
-        NavigableSet<Operation> ahead = new TreeSet<>(ISSUE_ORDER);
+    List<PendingOperation> ahead(PendingOperation op) {
+        NavigableSet<PendingOperation> ahead = new TreeSet<>(ISSUE_ORDER);
         for (String path : op.writes()) {
-            NavigableSet<Operation> reading = readers.get(path).headSet(op, false);
-            Operation latest = writers.get(path).lower(op);
+            NavigableSet<PendingOperation> reading = readers.get(path).headSet(op, false);
+            PendingOperation latest = writers.get(path).lower(op);
             if (latest != null) {
                 ahead.add(latest);
                 // The latest write follows the reads before it.
@@ -161,7 +161,7 @@ final class Dispatcher {
             ahead.addAll(reading);
         }
         for (String path : op.reads()) {
-            Operation latest = writers.get(path).lower(op);
+            PendingOperation latest = writers.get(path).lower(op);
             if (latest != null) {
                 ahead.add(latest);
             }
@@ -170,10 +170,10 @@ final class Dispatcher {
     }
 
     /** Returns the earlier open writes whose effect a read must see, newest first; see {@link #ahead}. */
-    List<Operation> aheadOfRead(Operation op) {
-        List<Operation> ahead = new ArrayList<>();
+    List<PendingOperation> aheadOfRead(PendingOperation op) {
+        List<PendingOperation> ahead = new ArrayList<>();
         for (String path : op.reads()) {
-            Stream<Operation> newestFirst =
+            Stream<PendingOperation> newestFirst =
                     effective(writers.get(path).headSet(op, false).descendingSet());
             // Writes of different children do not depend on each other.
             (path.endsWith(ANY_CHILD) ? newestFirst : newestFirst.limit(1)).forEach(ahead::add);
@@ -182,7 +182,7 @@ final class Dispatcher {
     }
 
     /** Returns the earlier open writes that change the given node or one below it. */
-    List<Operation> aheadBelow(Operation op, String prefix) {
+    List<PendingOperation> aheadBelow(PendingOperation op, String prefix) {
         String below = PathMapping.child(prefix, "");
         // The paths below a node lie between its own with a slash and its own with the character after the slash.
         String end = below.substring(0, below.length() - 1) + (char) ('/' + 1);
@@ -192,7 +192,7 @@ final class Dispatcher {
                 .toList();
     }
 
-    private static Stream<Operation> effective(Collection<Operation> operations) {
+    private static Stream<PendingOperation> effective(Collection<PendingOperation> operations) {
         return operations.stream().filter(op -> !op.passable);
     }
 
@@ -203,8 +203,8 @@ final class Dispatcher {
      * @param ahead the earlier operations, newest first: when that one has been sent, the others mostly have been, too
      * @param checked whether the request will carry a check for each of them
      */
-    static boolean mayFollow(Operation op, List<Operation> ahead, boolean checked) {
-        for (Operation earlier : ahead) {
+    static boolean mayFollow(PendingOperation op, List<PendingOperation> ahead, boolean checked) {
+        for (PendingOperation earlier : ahead) {
             if (!earlier.decisive || (checked && earlier.happened().isEmpty())) {
                 op.await(earlier);
                 return false;
@@ -217,7 +217,7 @@ final class Dispatcher {
     void disconnected() {
         epoch++;
         connected = false;
-        for (Operation op : open) {
+        for (PendingOperation op : open) {
             op.decisive = false;
             op.takeWaiting();
         }
@@ -238,12 +238,12 @@ final class Dispatcher {
         ended = cause;
         connected = false;
         epoch++;
-        List<Operation> ending = new ArrayList<>(open);
+        List<PendingOperation> ending = new ArrayList<>(open);
         open.clear();
         unfinished = 0;
         writers.clear();
         readers.clear();
-        for (Operation op : ending) {
+        for (PendingOperation op : ending) {
             op.done = true;
             op.end(cause);
         }

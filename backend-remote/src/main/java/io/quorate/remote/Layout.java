@@ -52,7 +52,7 @@ final class Layout {
      * Creates every persistent node, parents first, ahead of the next request. Each is a request of its own, so that
      * nodes that exist do not prevent the others. Other failures show when the nodes are used.
      */
-    void create(Requests requests, Operation owner) {
+    void create(Requests requests, PendingOperation owner) {
         for (String path : persistent()) {
             requests.multi(owner, List.of(creation(path)), (code, results) -> {});
         }

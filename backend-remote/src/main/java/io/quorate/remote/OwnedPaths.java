@@ -32,7 +32,7 @@ final class OwnedPaths {
     /** The bytes of the writes that may still take effect. */
     private long reserved;
 
-    private @Nullable Operation recount;
+    private @Nullable PendingOperation recount;
 
     OwnedPaths(Dispatcher dispatcher, Requests requests, int maxRequestBytes) {
         this.dispatcher = dispatcher;
@@ -61,8 +61,8 @@ final class OwnedPaths {
     }
 
     /** Returns the open operation that corrects the bound, and starts one if necessary. */
-    Operation recount() {
-        Operation open = recount;
+    PendingOperation recount() {
+        PendingOperation open = recount;
         if (open == null || open.done) {
             open = new Recount();
             recount = open;
@@ -80,7 +80,7 @@ final class OwnedPaths {
     }
 
     /** Replies arrive in order, so the listing contains the nodes of every write that has ended before it arrives. */
-    private final class Recount extends Operation {
+    private final class Recount extends PendingOperation {
 
         @Override
         void send() {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * A read. It is sent behind the earlier writes on the same keys, and behind a barrier if it must be linearizable. It is
  * repeated if one of these has failed.
  */
-abstract class ReadOperation<T> extends Operation {
+abstract class ReadOperation<T> extends PendingOperation {
 
     final SessionContext context;
     final OperationFuture<T> result;
@@ -41,7 +41,7 @@ abstract class ReadOperation<T> extends Operation {
     abstract String node();
 
     /** Returns the earlier operations whose effect the read must see. */
-    List<Operation> ahead() {
+    List<PendingOperation> ahead() {
         return context.dispatcher().aheadOfRead(this);
     }
 

@@ -209,7 +209,7 @@ final class Renewal {
     }
 
     /** One write to slot 0. It is not repeated on a new connection: that begins with one of its own. */
-    private final class Write extends Operation {
+    private final class Write extends PendingOperation {
 
         private final Barrier barrier;
         private boolean handedOver;
@@ -280,7 +280,7 @@ final class Renewal {
      * Creates the adapter's nodes and slot 0 again, ahead of the next request. The stripes may have been deleted too,
      * so their known versions are dropped before slot 0 exists again.
      */
-    void restoreNodes(Operation owner, Runnable then) {
+    void restoreNodes(PendingOperation owner, Runnable then) {
         stripes.forgetAll();
         layout.create(requests, owner);
         Op slot = Op.create(path, NO_DATA, acl, CreateMode.EPHEMERAL);
@@ -289,7 +289,7 @@ final class Renewal {
 
     private void restore() {
         log.warn("{} was deleted; it is created again", path);
-        dispatcher.submit(new Operation() {
+        dispatcher.submit(new PendingOperation() {
             @Override
             void send() {
                 restoreNodes(this, () -> dispatcher.done(this));

@@ -65,7 +65,7 @@ final class Requests {
      *
      * @param reply receives one result per operation, or no results and the reason why the request as a whole failed
      */
-    void multi(Operation op, List<Op> ops, BiConsumer<Code, List<OpResult>> reply) {
+    void multi(PendingOperation op, List<Op> ops, BiConsumer<Code, List<OpResult>> reply) {
         long epoch = dispatcher.epoch();
         int bytes = RequestLimit.size(ops);
         Code admission = limit.admit(bytes);
@@ -88,7 +88,7 @@ final class Requests {
     }
 
     /** Sends a small read in the place of a request, so that its refusal arrives in the order of the replies. */
-    private void refuseInOrder(Operation op, Code refusal, Consumer<Code> reply) {
+    private void refuseInOrder(PendingOperation op, Code refusal, Consumer<Code> reply) {
         long epoch = dispatcher.epoch();
         zooKeeper.exists(
                 "/",
@@ -109,7 +109,7 @@ final class Requests {
     }
 
     /** Lists the paths of the session's ephemeral nodes; none unless the code is {@link Code#OK}. */
-    void ephemerals(Operation op, BiConsumer<Code, List<String>> reply) {
+    void ephemerals(PendingOperation op, BiConsumer<Code, List<String>> reply) {
         long epoch = dispatcher.epoch();
         zooKeeper.getEphemerals(
                 (rc, context, paths) ->
@@ -122,7 +122,7 @@ final class Requests {
      *
      * @param reply receives the state of the node; it is void unless the code is {@link Code#OK}
      */
-    void setData(Operation op, String path, byte[] data, BiConsumer<Code, Stat> reply) {
+    void setData(PendingOperation op, String path, byte[] data, BiConsumer<Code, Stat> reply) {
         long epoch = dispatcher.epoch();
         zooKeeper.setData(
                 path,
@@ -134,7 +134,7 @@ final class Requests {
     }
 
     /** Reads a node and, if it exists, leaves a watch for its next event. */
-    void watchedData(Operation op, String path, Watcher watcher, DataReply reply) {
+    void watchedData(PendingOperation op, String path, Watcher watcher, DataReply reply) {
         long epoch = dispatcher.epoch();
         zooKeeper.getData(
                 path,
@@ -144,7 +144,7 @@ final class Requests {
                 null);
     }
 
-    void delete(Operation op, String path, Consumer<Code> reply) {
+    void delete(PendingOperation op, String path, Consumer<Code> reply) {
         long epoch = dispatcher.epoch();
         zooKeeper.delete(path, -1, (rc, ignored, context) -> deliver(op, epoch, rc, reply), null);
     }
@@ -172,12 +172,12 @@ final class Requests {
     }
 
     /** Makes the server catch up with its leader before it serves the next read. */
-    void sync(Operation op, String path) {
+    void sync(PendingOperation op, String path) {
         long epoch = dispatcher.epoch();
         zooKeeper.sync(path, (rc, ignored, context) -> deliver(op, epoch, rc, code -> {}), null);
     }
 
-    private void deliver(Operation op, long epoch, int rc, Consumer<Code> reply) {
+    private void deliver(PendingOperation op, long epoch, int rc, Consumer<Code> reply) {
         deliver(epoch, rc, code -> {
             boolean isVoid = op.done || (op.startsOver() && op.resendEpoch == epoch);
             if (isVoid) {
@@ -211,7 +211,7 @@ final class Requests {
      * Sends the operation again after a pause, because the server was too busy for one of its requests and did nothing.
      * Does so once, even if the server refuses several of them.
      */
-    void resendLater(Operation op) {
+    void resendLater(PendingOperation op) {
         long epoch = dispatcher.epoch();
         if (op.resendEpoch == epoch) {
             return;

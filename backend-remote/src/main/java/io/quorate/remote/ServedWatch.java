@@ -14,7 +14,7 @@ import org.slf4j.Logger;
  * A user's watch. It is an operation that stays open until the user closes the watch. After each reconnection it loads
  * the whole state again, because ZooKeeper does not replay missed events.
  */
-abstract class ServedWatch extends Operation implements WatchRegistry.Target, Watch {
+abstract class ServedWatch extends PendingOperation implements ServerWatches.Target, Watch {
 
     private static final Logger log = EscapingLogger.of(ServedWatch.class);
 

@@ -21,10 +21,10 @@ record SessionContext(
         Removals removals,
         OwnedPaths owned,
         IncarnationStripes stripes,
-        WatchRegistry watches) {
+        ServerWatches watches) {
 
     /** Creates the adapter's own nodes again, ahead of the next request. The stripes then count from the start. */
-    void restoreLayout(Operation op) {
+    void restoreLayout(PendingOperation op) {
         renewal.restoreNodes(op, () -> {});
     }
 }

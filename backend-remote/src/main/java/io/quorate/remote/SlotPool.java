@@ -36,7 +36,7 @@ final class SlotPool {
     private final List<ACL> acl;
     private final Dispatcher dispatcher;
     private final Deque<Slot> free = new ArrayDeque<>();
-    private final Set<Operation> waiting = new LinkedHashSet<>();
+    private final Set<PendingOperation> waiting = new LinkedHashSet<>();
     private int made;
 
     SlotPool(Layout layout, long session, List<ACL> acl, Dispatcher dispatcher) {
@@ -106,7 +106,7 @@ final class SlotPool {
 
     /** Returns a slot, or null if too many are in use. The operation is then sent again as soon as one is free. */
     @Nullable
-    Slot acquire(Operation op) {
+    Slot acquire(PendingOperation op) {
         Slot slot = free.pollFirst();
         if (slot != null) {
             return slot;
@@ -121,15 +121,15 @@ final class SlotPool {
 
     void release(Slot slot) {
         free.addFirst(slot);
-        Operation next = nextWaiting();
+        PendingOperation next = nextWaiting();
         if (next != null && dispatcher.isConnected()) {
             next.send();
         }
     }
 
-    private @Nullable Operation nextWaiting() {
-        for (Iterator<Operation> each = waiting.iterator(); each.hasNext(); ) {
-            Operation next = each.next();
+    private @Nullable PendingOperation nextWaiting() {
+        for (Iterator<PendingOperation> each = waiting.iterator(); each.hasNext(); ) {
+            PendingOperation next = each.next();
             each.remove();
             if (!next.done) {
                 return next;

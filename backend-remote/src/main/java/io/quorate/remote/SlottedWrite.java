@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * ZooKeeper refuses it once the session has moved to another server, and otherwise orders it before all requests of the
  * new connection.
  */
-abstract class SlottedWrite extends Operation {
+abstract class SlottedWrite extends PendingOperation {
 
     final SessionContext context;
     private SlotPool.@Nullable Slot slot;
@@ -34,7 +34,7 @@ abstract class SlottedWrite extends Operation {
     /** The room that this write has reserved in {@link OwnedPaths}. */
     private long reserved;
 
-    private @Nullable Operation recount;
+    private @Nullable PendingOperation recount;
 
     /** The removals of tickets that the transaction in flight takes with it. */
     private List<TicketRemoval> removals = List.of();
@@ -85,7 +85,7 @@ abstract class SlottedWrite extends Operation {
         if (continues()) {
             return;
         }
-        List<Operation> ahead = context.dispatcher().ahead(this);
+        List<PendingOperation> ahead = context.dispatcher().ahead(this);
         if (!Dispatcher.mayFollow(this, ahead, true)) {
             return;
         }
@@ -117,7 +117,7 @@ abstract class SlottedWrite extends Operation {
         if (bytes <= reserved) {
             return true;
         }
-        Operation awaited = recount;
+        PendingOperation awaited = recount;
         if (context.owned().reserve(bytes - reserved)) {
             reserved = bytes;
             recount = null;

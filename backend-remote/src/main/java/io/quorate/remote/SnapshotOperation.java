@@ -18,7 +18,7 @@ import org.apache.zookeeper.KeeperException.Code;
  * announced with their own. The snapshot is therefore valid at the largest of these zxids, even if the subtree is
  * empty.
  */
-final class SnapshotOperation extends ReadOperation<Snapshot> implements SubtreeReader.Listener, WatchRegistry.Target {
+final class SnapshotOperation extends ReadOperation<Snapshot> implements SubtreeReader.Listener, ServerWatches.Target {
 
     private final Key prefix;
     private final String path;
@@ -33,7 +33,7 @@ final class SnapshotOperation extends ReadOperation<Snapshot> implements Subtree
     }
 
     @Override
-    List<Operation> ahead() {
+    List<PendingOperation> ahead() {
         return context.dispatcher().aheadBelow(this, path);
     }
 

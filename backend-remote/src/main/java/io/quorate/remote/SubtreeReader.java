@@ -78,7 +78,7 @@ final class SubtreeReader {
     private static final int FEW = 128;
 
     private final SessionContext context;
-    private final Operation owner;
+    private final PendingOperation owner;
     private final Listener listener;
     private final String root;
     private final boolean deep;
@@ -95,7 +95,7 @@ final class SubtreeReader {
     private int largestValue;
     private long revision;
 
-    SubtreeReader(SessionContext context, Operation owner, String root, boolean deep, Listener listener) {
+    SubtreeReader(SessionContext context, PendingOperation owner, String root, boolean deep, Listener listener) {
         this.context = context;
         this.owner = owner;
         this.root = root;

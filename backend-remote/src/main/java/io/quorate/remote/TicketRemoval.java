@@ -12,7 +12,7 @@ import org.apache.zookeeper.Op;
 import org.slf4j.Logger;
 
 /** Removes a ticket, and repeats that until it is confirmed or the session has ended. */
-final class TicketRemoval extends Operation {
+final class TicketRemoval extends PendingOperation {
 
     private static final Logger log = EscapingLogger.of(TicketRemoval.class);
 
@@ -39,7 +39,7 @@ final class TicketRemoval extends Operation {
 
     @Override
     void send() {
-        List<Operation> ahead = context.dispatcher().ahead(this);
+        List<PendingOperation> ahead = context.dispatcher().ahead(this);
         if (!Dispatcher.mayFollow(this, ahead, true)) {
             return;
         }
@@ -80,7 +80,7 @@ final class TicketRemoval extends Operation {
      * Deletes the ticket in a transaction that fails unless the earlier operations, which the ticket protects, have
      * taken effect.
      */
-    private void deleteBehind(List<Operation> ahead) {
+    private void deleteBehind(List<PendingOperation> ahead) {
         List<Op> ops = new ArrayList<>();
         ahead.forEach(earlier -> ops.add(earlier.happened().orElseThrow()));
         ops.add(Op.delete(path, -1));

@@ -37,7 +37,7 @@ public final class ZooKeeperBackend implements Backend {
 
     private final ZooKeeperOptions config;
     private final Capabilities capabilities;
-    private final Set<SessionOpening> sessions = ConcurrentHashMap.newKeySet();
+    private final Set<SessionConnector> sessions = ConcurrentHashMap.newKeySet();
     private final Servers servers;
     private volatile boolean closed;
 
@@ -62,7 +62,7 @@ public final class ZooKeeperBackend implements Backend {
     public CompletableFuture<Session> open(SessionOptions options) {
         capabilities.check(options);
         requireOpen();
-        SessionOpening opening = new SessionOpening(config, capabilities, options, servers, sessions::remove);
+        SessionConnector opening = new SessionConnector(config, capabilities, options, servers, sessions::remove);
         sessions.add(opening);
         CompletableFuture<Session> session = opening.start();
         if (closed) {
@@ -104,10 +104,10 @@ public final class ZooKeeperBackend implements Backend {
     @Override
     public void close() {
         closed = true;
-        List<SessionOpening> all = List.copyOf(sessions);
+        List<SessionConnector> all = List.copyOf(sessions);
         // All at once, so that a service that does not answer costs one timeout and not one per session.
-        all.forEach(SessionOpening::startClosing);
-        all.forEach(SessionOpening::close);
+        all.forEach(SessionConnector::startClosing);
+        all.forEach(SessionConnector::close);
         servers.close();
     }
 }

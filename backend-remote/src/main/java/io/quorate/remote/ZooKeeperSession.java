@@ -226,7 +226,7 @@ final class ZooKeeperSession implements Session {
                 : new EntriesWatch(context, key, scope, listener);
     }
 
-    private <O extends Operation, T> CompletableFuture<T> submit(
+    private <O extends PendingOperation, T> CompletableFuture<T> submit(
             Supplier<O> operation, java.util.function.Function<O, CompletableFuture<T>> future) {
         QuorateException refusal = refusal();
         if (refusal != null) {

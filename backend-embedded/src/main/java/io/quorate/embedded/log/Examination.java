@@ -33,13 +33,13 @@ final class Examination implements Closeable {
     final List<String> badSnapshots = new ArrayList<>();
 
     /** The headers of all snapshots with an intact header, oldest first. */
-    final List<Snapshot> snapshots = new ArrayList<>();
+    final List<SnapshotInfo> snapshots = new ArrayList<>();
 
     private @Nullable Meta meta;
     int damagedMetaSlots;
 
     @Nullable
-    Snapshot newest;
+    SnapshotInfo newest;
 
     TailInspection.@Nullable Finding tail;
     /** Whether {@link #newest} still has to replace the log. */
@@ -143,7 +143,7 @@ final class Examination implements Closeable {
 
     /** Returns the header of a snapshot, or {@code null} if it is damaged. Verifies the content until one is intact. */
     private SnapshotFormat.@Nullable Header readSnapshot(String name) throws IOException {
-        try (SnapshotReader reader = SnapshotReader.open(disk, name)) {
+        try (SnapshotFileReader reader = SnapshotFileReader.open(disk, name)) {
             return newest == null ? reader.verify() : reader.header;
         } catch (CorruptStorageException e) {
             return null;
@@ -156,8 +156,8 @@ final class Examination implements Closeable {
     }
 
     private boolean installationIsUnfinished() {
-        Unfinished unfinished = meta().unfinished();
-        if (unfinished.kind() != Unfinished.Kind.INSTALLATION) {
+        UnfinishedChange unfinished = meta().unfinished();
+        if (unfinished.kind() != UnfinishedChange.Kind.INSTALLATION) {
             return false;
         }
         String name = Names.snapshot(unfinished.index());
@@ -182,8 +182,8 @@ final class Examination implements Closeable {
 
     /** Returns the last index that an announced truncation keeps, or a very large number. */
     private long limitOfTruncation() {
-        Unfinished unfinished = meta().unfinished();
-        return unfinished.kind() == Unfinished.Kind.TRUNCATION ? unfinished.index() : Long.MAX_VALUE - 1;
+        UnfinishedChange unfinished = meta().unfinished();
+        return unfinished.kind() == UnfinishedChange.Kind.TRUNCATION ? unfinished.index() : Long.MAX_VALUE - 1;
     }
 
     private void openSegment(String name) throws IOException {
@@ -285,7 +285,7 @@ final class Examination implements Closeable {
         }
     }
 
-    private boolean isOfThisLog(Snapshot snapshot) throws IOException {
+    private boolean isOfThisLog(SnapshotInfo snapshot) throws IOException {
         for (Segment segment : segments) {
             if (snapshot.lastIndex() <= segment.lastIndex()) {
                 return segment.pointAt(snapshot.lastIndex()).equals(snapshot.point());

@@ -17,7 +17,7 @@ import org.slf4j.Logger;
  *
  * <p><b>Threads.</b> Only one thread, the storage thread, may call the methods, which may block on the disk. Do not
  * interrupt it. Any thread may call {@link #meta}, {@link #newestSnapshot}, {@link #verify} and
- * {@link #open(Snapshot)}, and fill a {@link SnapshotWriter}.
+ * {@link #open(SnapshotInfo)}, and fill a {@link SnapshotFileWriter}.
  *
  * <p><b>Completion.</b> When a method returns, its effect is durable. The only exception is
  * {@link TransactionLog#append}, which {@link TransactionLog#sync} completes.
@@ -143,8 +143,8 @@ public final class MemberStorage implements Closeable {
 
     /** Returns whether this member counts in quorums. It does not while its files may lack acknowledged records. */
     public boolean mayVote() {
-        Standing standing = meta().standing();
-        return standing == Standing.VOTER || (standing == Standing.SALVAGED && config.singleMember());
+        VotingStatus standing = meta().standing();
+        return standing == VotingStatus.VOTER || (standing == VotingStatus.SALVAGED && config.singleMember());
     }
 
     // ---- meta
@@ -184,7 +184,7 @@ public final class MemberStorage implements Closeable {
 
     /** Durably notes that this member has all data again and may vote. */
     public void markResynchronized() {
-        write(meta().withStanding(Standing.VOTER));
+        write(meta().withStanding(VotingStatus.VOTER));
     }
 
     /** Durably notes the current member list. */
@@ -216,9 +216,9 @@ public final class MemberStorage implements Closeable {
         if (newEnd.equals(oldEnd)) {
             return oldEnd;
         }
-        write(meta().withLog(index, new Unfinished(Unfinished.Kind.TRUNCATION, index)));
+        write(meta().withLog(index, new UnfinishedChange(UnfinishedChange.Kind.TRUNCATION, index)));
         failStop.run("truncating the log to record " + index, () -> log.cut(newEnd));
-        write(meta().withLog(index, Unfinished.NOTHING));
+        write(meta().withLog(index, UnfinishedChange.NOTHING));
         return log.durable();
     }
 
@@ -234,13 +234,13 @@ public final class MemberStorage implements Closeable {
      * Returns the newest snapshot, if there is one. Right after the start, it is verified, and the member restores its
      * state from it.
      */
-    public Optional<Snapshot> newestSnapshot() {
-        List<Snapshot> kept = snapshots();
+    public Optional<SnapshotInfo> newestSnapshot() {
+        List<SnapshotInfo> kept = snapshots();
         return kept.isEmpty() ? Optional.empty() : Optional.of(kept.get(kept.size() - 1));
     }
 
     /** Returns all snapshots, oldest first. */
-    public List<Snapshot> snapshots() {
+    public List<SnapshotInfo> snapshots() {
         return snapshots.kept();
     }
 
@@ -249,8 +249,8 @@ public final class MemberStorage implements Closeable {
      *
      * @throws IOException if it cannot be opened, for example because a newer one has replaced it
      */
-    public SnapshotReader open(Snapshot snapshot) throws IOException {
-        return SnapshotReader.open(disk, Names.snapshot(snapshot.lastIndex()));
+    public SnapshotFileReader open(SnapshotInfo snapshot) throws IOException {
+        return SnapshotFileReader.open(disk, Names.snapshot(snapshot.lastIndex()));
     }
 
     /**
@@ -260,13 +260,13 @@ public final class MemberStorage implements Closeable {
      * @throws IllegalArgumentException if the log is not durable up to that index, or has another history there
      * @throws StorageFullException if there is no space
      */
-    public SnapshotWriter beginSnapshot(Snapshot snapshot) {
+    public SnapshotFileWriter beginSnapshot(SnapshotInfo snapshot) {
         failStop.check();
         checkIsOfThisLog(snapshot);
         return begin(snapshot, false);
     }
 
-    private void checkIsOfThisLog(Snapshot snapshot) {
+    private void checkIsOfThisLog(SnapshotInfo snapshot) {
         if (!log.pointAt(snapshot.lastIndex()).equals(snapshot.point())) {
             throw new IllegalArgumentException(snapshot + " belongs to another history");
         }
@@ -278,15 +278,15 @@ public final class MemberStorage implements Closeable {
      *
      * @throws StorageFullException if there is no space
      */
-    public SnapshotWriter beginReceiving(Snapshot snapshot) {
+    public SnapshotFileWriter beginReceiving(SnapshotInfo snapshot) {
         failStop.check();
         return begin(snapshot, true);
     }
 
-    private SnapshotWriter begin(Snapshot snapshot, boolean received) {
+    private SnapshotFileWriter begin(SnapshotInfo snapshot, boolean received) {
         String fileName = Names.snapshot(snapshot.lastIndex()) + (received ? "-received" : "") + Names.TMP;
         try {
-            return new SnapshotWriter(disk, new SnapshotFormat.Header(meta().identity(), snapshot), fileName);
+            return new SnapshotFileWriter(disk, new SnapshotFormat.Header(meta().identity(), snapshot), fileName);
         } catch (IOException e) {
             if (received && !(e instanceof DiskFullException)) {
                 throw failStop.fail("creating " + fileName, e);
@@ -301,7 +301,7 @@ public final class MemberStorage implements Closeable {
      *
      * @throws IllegalArgumentException if the writer is not finished, or the snapshot is not newer than the newest one
      */
-    public void publish(SnapshotWriter writer) {
+    public void publish(SnapshotFileWriter writer) {
         failStop.check();
         checkFinished(writer);
         if (writer.snapshot().lastIndex() <= snapshots.newestIndex()) {
@@ -312,7 +312,7 @@ public final class MemberStorage implements Closeable {
         failStop.run("publishing " + writer.fileName, () -> snapshots.put(writer));
     }
 
-    private static void checkFinished(SnapshotWriter writer) {
+    private static void checkFinished(SnapshotFileWriter writer) {
         if (!writer.isFinished()) {
             throw new IllegalArgumentException(writer.fileName + " is not a finished snapshot");
         }
@@ -326,26 +326,26 @@ public final class MemberStorage implements Closeable {
      * @throws TruncationRefusedException if an existing snapshot contains a later state; the member must halt
      * @throws CorruptStorageException if the snapshot cannot be read back; it is deleted, and nothing else has changed
      */
-    public LogPoint install(SnapshotWriter writer) {
+    public LogPoint install(SnapshotFileWriter writer) {
         failStop.check();
         checkFinished(writer);
-        Snapshot snapshot = writer.snapshot();
+        SnapshotInfo snapshot = writer.snapshot();
         checkNotBelowSnapshot(snapshot.lastIndex());
         readBack(writer);
-        write(meta().withLog(meta().mark(), new Unfinished(Unfinished.Kind.INSTALLATION, snapshot.lastIndex())));
+        write(meta().withLog(meta().mark(), new UnfinishedChange(UnfinishedChange.Kind.INSTALLATION, snapshot.lastIndex())));
         failStop.run("installing " + writer.fileName, () -> {
             snapshots.put(writer);
             snapshots.noteVerified(snapshot);
             log.restartAfter(snapshot);
             snapshots.deleteOlderThan(snapshot.lastIndex());
         });
-        write(meta().withLog(snapshot.lastIndex(), Unfinished.NOTHING));
+        write(meta().withLog(snapshot.lastIndex(), UnfinishedChange.NOTHING));
         return log.durable();
     }
 
-    private void readBack(SnapshotWriter writer) {
+    private void readBack(SnapshotFileWriter writer) {
         try {
-            SnapshotReader.verify(disk, writer.fileName);
+            SnapshotFileReader.verify(disk, writer.fileName);
         } catch (CorruptStorageException e) {
             writer.abandon();
             throw e;
@@ -358,10 +358,10 @@ public final class MemberStorage implements Closeable {
      * Reads a snapshot completely, on any thread. {@link #purge} deletes old data only if enough snapshots were
      * verified since the start, and sets a damaged one aside.
      */
-    public void verify(Snapshot snapshot) {
+    public void verify(SnapshotInfo snapshot) {
         String name = Names.snapshot(snapshot.lastIndex());
         try {
-            if (SnapshotReader.verify(disk, name).snapshot().equals(snapshot)) {
+            if (SnapshotFileReader.verify(disk, name).snapshot().equals(snapshot)) {
                 snapshots.noteVerified(snapshot);
                 return;
             }

@@ -25,18 +25,18 @@ public record Meta(
         ListId memberList,
         Accepted accepted,
         boolean bootstrapped,
-        Standing standing,
+        VotingStatus standing,
         long mark,
-        Unfinished unfinished,
+        UnfinishedChange unfinished,
         int format) {
 
     private static final long MAGIC = 0x515241544D455441L; // "QRATMETA"
 
     /** The position in each list is the code on disk. Never change it. */
-    private static final List<Standing> STANDINGS = List.of(Standing.VOTER, Standing.AMNESIAC, Standing.SALVAGED);
+    private static final List<VotingStatus> STANDINGS = List.of(VotingStatus.VOTER, VotingStatus.AMNESIAC, VotingStatus.SALVAGED);
 
-    private static final List<Unfinished.Kind> CHANGES =
-            List.of(Unfinished.Kind.NONE, Unfinished.Kind.TRUNCATION, Unfinished.Kind.INSTALLATION);
+    private static final List<UnfinishedChange.Kind> CHANGES =
+            List.of(UnfinishedChange.Kind.NONE, UnfinishedChange.Kind.TRUNCATION, UnfinishedChange.Kind.INSTALLATION);
 
     /**
      * The last epoch that the member promised to a leader (f.p in the paper). It never decreases.
@@ -49,14 +49,14 @@ public record Meta(
     /** The version of a member list, 0 if there is none yet, and its hash. */
     public record ListId(long version, long hash) {}
 
-    static Meta first(Identity identity, Standing standing) {
+    static Meta first(Identity identity, VotingStatus standing) {
         ListId none = new ListId(0, 0);
         Accepted nothing = new Accepted(0, 0, 0);
-        return new Meta(0, identity, 0, none, nothing, false, standing, 0, Unfinished.NOTHING, ZabConfig.OLDEST_FORMAT);
+        return new Meta(0, identity, 0, none, nothing, false, standing, 0, UnfinishedChange.NOTHING, ZabConfig.OLDEST_FORMAT);
     }
 
     /** Returns the first value for a new disk of this member, which keeps its promises. */
-    Meta onNewDisk(Identity owner, Standing value) {
+    Meta onNewDisk(Identity owner, VotingStatus value) {
         Meta empty = first(owner, value).withMemberList(memberList).withAccepted(accepted);
         return bootstrapped ? empty.withBootstrapped() : empty;
     }
@@ -89,7 +89,7 @@ public record Meta(
         return new Meta(sequence, identity, boots, memberList, accepted, true, standing, mark, unfinished, format);
     }
 
-    Meta withStanding(Standing value) {
+    Meta withStanding(VotingStatus value) {
         return new Meta(sequence, identity, boots, memberList, accepted, bootstrapped, value, mark, unfinished, format);
     }
 
@@ -98,13 +98,13 @@ public record Meta(
                 sequence, identity, boots, memberList, accepted, bootstrapped, standing, mark, unfinished, value);
     }
 
-    Meta withLog(long index, Unfinished change) {
+    Meta withLog(long index, UnfinishedChange change) {
         return new Meta(sequence, identity, boots, memberList, accepted, bootstrapped, standing, index, change, format);
     }
 
     /** Returns a value for a complete log that ends at a point. A member has accepted the epochs of all its records. */
     Meta endingAt(LogPoint end) {
-        Meta next = withLog(end.index(), Unfinished.NOTHING);
+        Meta next = withLog(end.index(), UnfinishedChange.NOTHING);
         return end.epoch() <= acceptedEpoch() ? next : next.withAccepted(new Accepted(end.epoch(), 0, 0));
     }
 
@@ -140,8 +140,8 @@ public record Meta(
         if (standingCode < 0 || standingCode >= STANDINGS.size() || changeCode < 0 || changeCode >= CHANGES.size()) {
             return null;
         }
-        Standing standing = STANDINGS.get(standingCode);
-        Unfinished unfinished = new Unfinished(CHANGES.get(changeCode), in.getLong());
+        VotingStatus standing = STANDINGS.get(standingCode);
+        UnfinishedChange unfinished = new UnfinishedChange(CHANGES.get(changeCode), in.getLong());
         return new Meta(
                 sequence, identity, boots, memberList, accepted, bootstrapped, standing, mark, unfinished, format);
     }

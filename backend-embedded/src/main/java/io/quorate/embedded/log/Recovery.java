@@ -66,7 +66,7 @@ final class Recovery {
         long oldIncarnation = old == null ? 0 : old.identity().incarnation();
         Identity identity = newIdentity(config, oldIncarnation);
         replacement.stageMeta(
-                old == null ? Meta.first(identity, Standing.AMNESIAC) : old.onNewDisk(identity, Standing.AMNESIAC));
+                old == null ? Meta.first(identity, VotingStatus.AMNESIAC) : old.onNewDisk(identity, VotingStatus.AMNESIAC));
         replacement.replace(oldIncarnation);
     }
 
@@ -95,7 +95,7 @@ final class Recovery {
             throw new DataDirLostException(disk.location(), config.nodeId());
         }
         deleteLeftovers();
-        Standing standing = config.bootstrap() ? Standing.VOTER : Standing.AMNESIAC;
+        VotingStatus standing = config.bootstrap() ? VotingStatus.VOTER : VotingStatus.AMNESIAC;
         MetaStore created = new MetaStore(disk, Meta.first(newIdentity(config, 0), standing));
         created.write(created.current());
         return created;
@@ -104,7 +104,7 @@ final class Recovery {
     private MetaStore reopenMeta() throws IOException {
         MetaStore metaStore = new MetaStore(disk, found.meta());
         boolean hasSegment = found.names.stream().anyMatch(Names::isSegment);
-        if (!hasSegment || found.meta().unfinished().kind() != Unfinished.Kind.NONE) {
+        if (!hasSegment || found.meta().unfinished().kind() != UnfinishedChange.Kind.NONE) {
             // The slots may only be in the page cache. They must be durable before this recovery acts on an
             // announcement, and before there is a segment.
             metaStore.write(found.meta());
@@ -141,7 +141,7 @@ final class Recovery {
 
     /** Completes the segments, of which there is at least one afterwards. */
     private void repairLog(Meta meta) throws IOException {
-        Snapshot newest = found.newest;
+        SnapshotInfo newest = found.newest;
         if (found.installationUnfinished && newest != null) {
             SegmentHeader header = new SegmentHeader(meta.identity(), newest.point());
             found.segments.add(Segment.createInsteadOfAll(disk, header, config.limits()));
@@ -154,7 +154,7 @@ final class Recovery {
         }
     }
 
-    private void repairTail(Unfinished unfinished) throws IOException {
+    private void repairTail(UnfinishedChange unfinished) throws IOException {
         Segment last = found.segments.get(found.segments.size() - 1);
         TailInspection.Finding tail = found.tail;
         // Do this even if the tail looks clean, because an earlier recovery may have failed to make its zeros durable.

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Saves the provable part of a damaged data directory: the snapshot and the following records that reach furthest.
  *
  * <p>It writes them again under a new incarnation, and keeps the old files under other names. The result may lack
- * acknowledged records, and is therefore marked as {@link Standing#SALVAGED}.
+ * acknowledged records, and is therefore marked as {@link VotingStatus#SALVAGED}.
  */
 final class Salvage {
     private static final int COPY_BYTES = 1 << 20;
@@ -24,10 +24,10 @@ final class Salvage {
     /** All segments that were opened or created. Closed at the end. */
     private final List<Segment> opened = new ArrayList<>();
 
-    record Kept(Identity identity, @Nullable Snapshot snapshot, long firstIndex, LogPoint end) {}
+    record Kept(Identity identity, @Nullable SnapshotInfo snapshot, long firstIndex, LogPoint end) {}
 
     /** A snapshot, or none, and the segments with the following records. */
-    private record Run(@Nullable Snapshot snapshot, List<Segment> segments) {
+    private record Run(@Nullable SnapshotInfo snapshot, List<Segment> segments) {
         LogPoint start() {
             return snapshot == null ? LogPoint.GENESIS : snapshot.point();
         }
@@ -54,7 +54,7 @@ final class Salvage {
             long incarnation = Math.max(newIncarnation.getAsLong(), old.incarnation() + 1);
             Identity identity = new Identity(old.clusterId(), old.nodeId(), incarnation);
             Run best = longestRun();
-            Snapshot snapshot = best.snapshot();
+            SnapshotInfo snapshot = best.snapshot();
             if (snapshot != null) {
                 copySnapshot(snapshot, identity);
             }
@@ -72,8 +72,8 @@ final class Salvage {
     private static Meta metaOf(@Nullable Meta old, Identity identity, LogPoint end) {
         // Without the old value, the records may have any format that this release knows.
         Meta meta = old == null
-                ? Meta.first(identity, Standing.SALVAGED).withFormat(ZabConfig.NEWEST_FORMAT)
-                : old.onNewDisk(identity, Standing.SALVAGED).withFormat(old.format());
+                ? Meta.first(identity, VotingStatus.SALVAGED).withFormat(ZabConfig.NEWEST_FORMAT)
+                : old.onNewDisk(identity, VotingStatus.SALVAGED).withFormat(old.format());
         return meta.endingAt(end);
     }
 
@@ -113,7 +113,7 @@ final class Salvage {
     private Run longestRun() throws IOException {
         Run best = runAfter(null);
         for (String name : disk.list()) {
-            Snapshot snapshot = Names.isSnapshot(name) ? goodSnapshot(name) : null;
+            SnapshotInfo snapshot = Names.isSnapshot(name) ? goodSnapshot(name) : null;
             if (snapshot != null) {
                 Run candidate = runAfter(snapshot);
                 best = candidate.end().index() >= best.end().index() ? candidate : best;
@@ -122,9 +122,9 @@ final class Salvage {
         return best;
     }
 
-    private @Nullable Snapshot goodSnapshot(String name) throws IOException {
+    private @Nullable SnapshotInfo goodSnapshot(String name) throws IOException {
         try {
-            return SnapshotReader.verify(disk, name).snapshot();
+            return SnapshotFileReader.verify(disk, name).snapshot();
         } catch (IOException | CorruptStorageException e) {
             checkIsDamage(e);
             return null;
@@ -132,7 +132,7 @@ final class Salvage {
     }
 
     /** Returns the uninterrupted records after a snapshot, or from the first one. */
-    private Run runAfter(@Nullable Snapshot snapshot) throws IOException {
+    private Run runAfter(@Nullable SnapshotInfo snapshot) throws IOException {
         List<Segment> segments = new ArrayList<>();
         Run run = new Run(snapshot, segments);
         LogPoint start = run.start();
@@ -183,11 +183,11 @@ final class Salvage {
 
     // ---- copying
 
-    private void copySnapshot(Snapshot snapshot, Identity identity) throws IOException {
+    private void copySnapshot(SnapshotInfo snapshot, Identity identity) throws IOException {
         String name = Names.snapshot(snapshot.lastIndex());
         SnapshotFormat.Header header = new SnapshotFormat.Header(identity, snapshot);
-        try (SnapshotReader in = SnapshotReader.open(disk, name);
-                SnapshotWriter out = new SnapshotWriter(disk, header, Names.STAGED + name)) {
+        try (SnapshotFileReader in = SnapshotFileReader.open(disk, name);
+                SnapshotFileWriter out = new SnapshotFileWriter(disk, header, Names.STAGED + name)) {
             in.transferTo(out);
             out.finish();
         }
@@ -210,7 +210,7 @@ final class Salvage {
     /** Writes a record, and returns the segment that contains it. */
     private Segment write(LogRecord record, Segment current) throws IOException {
         Segment target = current;
-        int bytes = RecordCodec.sizeOf(record.payload().length);
+        int bytes = LogRecordCodec.sizeOf(record.payload().length);
         if (!target.isEmpty() && target.end() + bytes > limits.segmentBytes()) {
             finish(target);
             target = stageSegment(new SegmentHeader(target.header.owner(), target.last()));

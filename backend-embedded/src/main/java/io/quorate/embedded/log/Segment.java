@@ -23,7 +23,7 @@ final class Segment implements Closeable {
     final String name;
     final SegmentHeader header;
     final DiskFile file;
-    final RecordCodec codec;
+    final LogRecordCodec codec;
     private final SparseIndex index = new SparseIndex();
     private long size;
     private long used;
@@ -31,7 +31,7 @@ final class Segment implements Closeable {
     private LogPoint last;
     private long lastDurable;
 
-    private Segment(String name, SegmentHeader header, DiskFile file, RecordCodec codec) {
+    private Segment(String name, SegmentHeader header, DiskFile file, LogRecordCodec codec) {
         this.name = name;
         this.header = header;
         this.file = file;
@@ -70,7 +70,7 @@ final class Segment implements Closeable {
         DiskFile file = disk.create(fileName);
         try {
             String name = Names.segment(header.firstIndex());
-            Segment segment = new Segment(name, header, file, new RecordCodec(header, limits.maxBodyBytes()));
+            Segment segment = new Segment(name, header, file, new LogRecordCodec(header, limits.maxBodyBytes()));
             segment.writeZeros(0, Sectors.roundUp(Sectors.SIZE + (long) limits.preallocationBytes()));
             file.write(header.encode(), 0);
             file.force(true);
@@ -98,7 +98,7 @@ final class Segment implements Closeable {
                 // No crash can cause this: a segment gets its name when its header is durable.
                 throw new CorruptStorageException(name, 0, Names.indexIn(name), "it has no valid header");
             }
-            Segment segment = new Segment(name, header, file, new RecordCodec(header, limits.maxBodyBytes()));
+            Segment segment = new Segment(name, header, file, new LogRecordCodec(header, limits.maxBodyBytes()));
             segment.size = file.size();
             segment.used = segment.size;
             return segment;
@@ -135,7 +135,7 @@ final class Segment implements Closeable {
     void scan(long stopAfter) throws IOException {
         FileWindow window = new FileWindow(file);
         while (lastIndex() < stopAfter) {
-            RecordCodec.Stored record = recordAt(window, end);
+            LogRecordCodec.Stored record = recordAt(window, end);
             if (record == null || brokenLink(record, lastIndex() + 1, last.hash(), last.epoch()) != null) {
                 return;
             }
@@ -154,7 +154,7 @@ final class Segment implements Closeable {
     @Nullable
     Segment after(LogPoint known) throws IOException {
         FileWindow window = new FileWindow(file);
-        for (long at = end; at < window.fileSize; at += RecordCodec.ALIGNMENT) {
+        for (long at = end; at < window.fileSize; at += LogRecordCodec.ALIGNMENT) {
             if (continues(window, at, known)) {
                 Segment rest = new Segment(name, new SegmentHeader(header.owner(), known), file, codec);
                 rest.end = at;
@@ -166,7 +166,7 @@ final class Segment implements Closeable {
 
     private boolean continues(FileWindow window, long at, LogPoint known) {
         try {
-            RecordCodec.Stored next = recordAt(window, at);
+            LogRecordCodec.Stored next = recordAt(window, at);
             return next != null && brokenLink(next, known.index() + 1, known.hash(), known.epoch()) == null;
         } catch (IOException e) {
             // A sector that cannot be read.
@@ -180,7 +180,7 @@ final class Segment implements Closeable {
      * @throws NewerFormatException if this release does not know the type of the record
      */
     @Nullable
-    String brokenLink(RecordCodec.Stored record, long expectedIndex, long expectedHash, long minEpoch) {
+    String brokenLink(LogRecordCodec.Stored record, long expectedIndex, long expectedHash, long minEpoch) {
         if (RecordType.of(record.type()) == null) {
             throw new NewerFormatException("record " + record.index() + " of type " + record.type() + " to " + name);
         }
@@ -196,12 +196,12 @@ final class Segment implements Closeable {
     }
 
     /** Returns the intact record at an offset, or {@code null}. Allocates no memory for an impossible length. */
-    RecordCodec.@Nullable Stored recordAt(FileWindow window, long offset) throws IOException {
-        ByteBuffer prefix = window.read(offset, RecordCodec.PREFIX);
+    LogRecordCodec.@Nullable Stored recordAt(FileWindow window, long offset) throws IOException {
+        ByteBuffer prefix = window.read(offset, LogRecordCodec.PREFIX);
         if (!codec.isPrefix(prefix)) {
             return null;
         }
-        return codec.decode(window.read(offset, RecordCodec.align(RecordCodec.extent(prefix))), offset);
+        return codec.decode(window.read(offset, LogRecordCodec.align(LogRecordCodec.extent(prefix))), offset);
     }
 
     /**
@@ -215,7 +215,7 @@ final class Segment implements Closeable {
         LogRecord before = null;
         long bytes = 0;
         for (long i = from; i <= Math.min(to, lastIndex()); i++) {
-            RecordCodec.Stored record = intactAt(window, offset, i);
+            LogRecordCodec.Stored record = intactAt(window, offset, i);
             String broken = brokenLink(record, i, before == null ? record.prevHash() : before.hash(), 0);
             if (broken != null) {
                 throw new CorruptStorageException(name, offset, i, broken);
@@ -257,8 +257,8 @@ final class Segment implements Closeable {
         return offset;
     }
 
-    private RecordCodec.Stored intactAt(FileWindow window, long offset, long wanted) throws IOException {
-        RecordCodec.Stored record = recordAt(window, offset);
+    private LogRecordCodec.Stored intactAt(FileWindow window, long offset, long wanted) throws IOException {
+        LogRecordCodec.Stored record = recordAt(window, offset);
         if (record == null) {
             throw new CorruptStorageException(name, offset, wanted, "the record is damaged");
         }
@@ -291,7 +291,7 @@ final class Segment implements Closeable {
         codec.encode(record, durable, end, out);
         index.add(record.index() - firstIndex(), end);
         last = record.point();
-        end += RecordCodec.sizeOf(record.payload().length);
+        end += LogRecordCodec.sizeOf(record.payload().length);
     }
 
     void write(ByteBuffer bytes, long offset) throws IOException {

@@ -22,12 +22,12 @@ final class SnapshotFormat {
     private static final int VERSION = 2;
 
     /** The first sector. */
-    record Header(Identity identity, Snapshot snapshot) {}
+    record Header(Identity identity, SnapshotInfo snapshot) {}
 
     private SnapshotFormat() {}
 
     static ByteBuffer encode(Header header) {
-        Snapshot snapshot = header.snapshot();
+        SnapshotInfo snapshot = header.snapshot();
         LogPoint point = snapshot.point();
         ByteBuffer out = Sectors.header(MAGIC, VERSION);
         header.identity().writeTo(out);
@@ -47,7 +47,7 @@ final class SnapshotFormat {
             return null;
         }
         LogPoint point = new LogPoint(lastEpoch, lastIndex, in.getLong());
-        return new Header(identity, new Snapshot(point, in.getLong()));
+        return new Header(identity, new SnapshotInfo(point, in.getLong()));
     }
 
     /** Returns the checksum of a block. It includes the block's number, so that blocks cannot change places. */

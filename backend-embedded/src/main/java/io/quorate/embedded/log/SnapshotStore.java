@@ -10,24 +10,24 @@ import java.util.concurrent.CopyOnWriteArrayList;
 final class SnapshotStore {
     private final Disk disk;
     private final int keep;
-    private final List<Snapshot> kept;
+    private final List<SnapshotInfo> kept;
     /** Threads that verify snapshots add to this set, too. */
-    private final Set<Snapshot> verified = ConcurrentHashMap.newKeySet();
+    private final Set<SnapshotInfo> verified = ConcurrentHashMap.newKeySet();
     /** Snapshots that could not be read. The same threads add to this set. */
-    private final Set<Snapshot> damaged = ConcurrentHashMap.newKeySet();
+    private final Set<SnapshotInfo> damaged = ConcurrentHashMap.newKeySet();
 
     private long measuredIndex;
     private long measuredBytes;
 
     /** Creates a store with the found snapshots, oldest first. Recovery has verified the newest one. */
-    SnapshotStore(Disk disk, int keep, List<Snapshot> found) {
+    SnapshotStore(Disk disk, int keep, List<SnapshotInfo> found) {
         this.disk = disk;
         this.keep = keep;
         this.kept = new CopyOnWriteArrayList<>(found);
         verified.addAll(found.subList(Math.max(0, found.size() - 1), found.size()));
     }
 
-    List<Snapshot> kept() {
+    List<SnapshotInfo> kept() {
         return List.copyOf(kept);
     }
 
@@ -50,25 +50,25 @@ final class SnapshotStore {
     }
 
     /** Returns the newest snapshots that were not verified yet. */
-    List<Snapshot> unverified() {
-        List<Snapshot> all = kept();
+    List<SnapshotInfo> unverified() {
+        List<SnapshotInfo> all = kept();
         return all.subList(Math.max(0, all.size() - keep), all.size()).stream()
                 .filter(snapshot -> !verified.contains(snapshot))
                 .toList();
     }
 
-    void noteVerified(Snapshot snapshot) {
+    void noteVerified(SnapshotInfo snapshot) {
         verified.add(snapshot);
     }
 
-    void noteDamaged(Snapshot snapshot) {
+    void noteDamaged(SnapshotInfo snapshot) {
         verified.remove(snapshot);
         damaged.add(snapshot);
     }
 
     /** Durably gives a finished file its final name. */
-    void put(SnapshotWriter writer) throws IOException {
-        Snapshot snapshot = writer.snapshot();
+    void put(SnapshotFileWriter writer) throws IOException {
+        SnapshotInfo snapshot = writer.snapshot();
         disk.rename(writer.fileName, Names.snapshot(snapshot.lastIndex()));
         disk.forceDirectory();
         kept.removeIf(old -> old.lastIndex() == snapshot.lastIndex());
@@ -76,7 +76,7 @@ final class SnapshotStore {
     }
 
     void deleteOlderThan(long index) throws IOException {
-        for (Snapshot old : kept()) {
+        for (SnapshotInfo old : kept()) {
             if (old.lastIndex() < index) {
                 disk.delete(Names.snapshot(old.lastIndex()));
                 kept.remove(old);
@@ -98,14 +98,14 @@ final class SnapshotStore {
      *     after it.
      */
     long purge(long incarnation, int required, long neededFrom) throws IOException {
-        for (Snapshot bad : kept()) {
+        for (SnapshotInfo bad : kept()) {
             if (damaged.remove(bad)) {
                 String name = Names.snapshot(bad.lastIndex());
                 disk.rename(name, Names.aside(name, incarnation, disk.list()));
                 kept.remove(bad);
             }
         }
-        List<Snapshot> good = kept.stream().filter(verified::contains).toList();
+        List<SnapshotInfo> good = kept.stream().filter(verified::contains).toList();
         if (good.size() >= required) {
             deleteOlderThan(
                     Math.min(neededFrom, good.get(good.size() - required).lastIndex()));

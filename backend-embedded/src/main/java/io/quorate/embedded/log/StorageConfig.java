@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
  * @param singleMember whether there is no other member. The storage then refuses to start with damaged files, because
  *     no member has a copy.
  * @param bootstrap whether an empty directory is expected. Otherwise a disk was lost: a member of a cluster then starts
- *     {@linkplain Standing#AMNESIAC without a vote}, and a single member refuses to start.
+ *     {@linkplain VotingStatus#AMNESIAC without a vote}, and a single member refuses to start.
  * @param newIncarnation returns a number for a new disk that is larger than all earlier ones, such as the time in
  *     milliseconds
  */

@@ -52,15 +52,15 @@ final class TailInspection {
     /** Returns the reason why the bytes at the end are not a torn write, or {@code null} if they may be one. */
     private @Nullable String whyNotTorn() throws IOException {
         ByteBuffer firstSector = window.read(end, (int) (Sectors.roundUp(end + 1) - end));
-        if (firstSector.limit() < RecordCodec.PREFIX || Sectors.isZero(firstSector, 0, firstSector.limit())) {
+        if (firstSector.limit() < LogRecordCodec.PREFIX || Sectors.isZero(firstSector, 0, firstSector.limit())) {
             return null;
         }
         if (!segment.codec.isPrefix(firstSector)) {
             return "its length and checksum were changed";
         }
-        int extent = RecordCodec.extent(firstSector);
-        int declaredZeroSectors = RecordCodec.zeroSectors(firstSector);
-        RecordCodec.Stored record = segment.recordAt(window, end);
+        int extent = LogRecordCodec.extent(firstSector);
+        int declaredZeroSectors = LogRecordCodec.zeroSectors(firstSector);
+        LogRecordCodec.Stored record = segment.recordAt(window, end);
         if (record != null) {
             return segment.brokenLink(
                     record, segment.lastIndex() + 1, segment.last().hash(), 0);
@@ -80,8 +80,8 @@ final class TailInspection {
 
     /** Returns the offset of a later record that was written when the record at the end was already durable, or −1. */
     private long durableRecordAfter(long lastByte) throws IOException {
-        for (long at = end + RecordCodec.ALIGNMENT; at <= lastByte; at += RecordCodec.ALIGNMENT) {
-            RecordCodec.Stored record = segment.recordAt(window, at);
+        for (long at = end + LogRecordCodec.ALIGNMENT; at <= lastByte; at += LogRecordCodec.ALIGNMENT) {
+            LogRecordCodec.Stored record = segment.recordAt(window, at);
             if (record != null && record.durable() > segment.lastIndex()) {
                 return at;
             }

@@ -100,7 +100,7 @@ public final class TransactionLog {
     }
 
     private void appendOne(LogRecord record) {
-        int bytes = RecordCodec.sizeOf(record.payload().length);
+        int bytes = LogRecordCodec.sizeOf(record.payload().length);
         try {
             if (!tail().isEmpty() && tail().end() + bytes > limits.segmentBytes()) {
                 roll();
@@ -262,7 +262,7 @@ public final class TransactionLog {
     }
 
     /** Replaces the whole log by an empty one after a snapshot. */
-    void restartAfter(Snapshot snapshot) throws IOException {
+    void restartAfter(SnapshotInfo snapshot) throws IOException {
         pending.clear();
         close();
         SegmentHeader header = new SegmentHeader(meta.current().identity(), snapshot.point());

@@ -195,7 +195,7 @@ final class DiskGuard {
     private void stepBack(String reason) {
         if (member.isServing()) {
             member.leave(reason);
-        } else if (member.life() == Life.RUNNING && member.role() == RoleName.LEADING && member.size() > 1) {
+        } else if (member.life() == Lifecycle.RUNNING && member.role() == RoleName.LEADING && member.size() > 1) {
             // Its followers would wait in vain for the records that they lack.
             log.warn("member {} was elected, but does not lead: {}", member.id(), reason);
             member.add(new Event.HandOver());

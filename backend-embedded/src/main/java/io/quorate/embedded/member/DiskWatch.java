@@ -32,7 +32,7 @@ final class DiskWatch {
     private volatile long lastSlow;
     private volatile FreeSpace space = StoreHealth.GOOD.space();
     private volatile boolean full;
-    private volatile DiskFigures figures = DiskFigures.NONE;
+    private volatile DiskMetrics figures = DiskMetrics.NONE;
 
     // Confined to the storage's thread.
     private long lastMeasured;

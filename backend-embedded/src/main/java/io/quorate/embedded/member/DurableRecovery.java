@@ -4,9 +4,9 @@ import io.quorate.embedded.log.EnsembleMismatchException;
 import io.quorate.embedded.log.MemberStorage;
 import io.quorate.embedded.log.Meta;
 import io.quorate.embedded.log.RecoveryReport;
-import io.quorate.embedded.log.Snapshot;
-import io.quorate.embedded.log.SnapshotReader;
-import io.quorate.embedded.log.Standing;
+import io.quorate.embedded.log.SnapshotInfo;
+import io.quorate.embedded.log.SnapshotFileReader;
+import io.quorate.embedded.log.VotingStatus;
 import io.quorate.embedded.log.StorageConfig;
 import io.quorate.embedded.tree.SnapshotLoader;
 import io.quorate.embedded.tree.StateMachine;
@@ -52,7 +52,7 @@ class DurableRecovery {
         try {
             noteMemberList(storage);
             ensemble.noteStarted(member);
-            LogPoint point = storage.newestSnapshot().map(Snapshot::point).orElse(LogPoint.GENESIS);
+            LogPoint point = storage.newestSnapshot().map(SnapshotInfo::point).orElse(LogPoint.GENESIS);
             // Which disks count is a part of the state, which is read later.
             Outline outline = new Outline(
                     storage.promise(), point, storage.meta().identity().incarnation());
@@ -84,7 +84,7 @@ class DurableRecovery {
                     + ". Check its disk; the files are kept under names that begin with aside-, delete them when you"
                     + " have seen enough");
         }
-        if (storage.meta().standing() == Standing.SALVAGED && storage.mayVote()) {
+        if (storage.meta().standing() == VotingStatus.SALVAGED && storage.mayVote()) {
             return Optional.of("member " + member
                     + " runs with salvaged files, which may lack acknowledged writes: check what your"
                     + " application keeps");
@@ -95,9 +95,9 @@ class DurableRecovery {
     /** Reads the state and all records after it. */
     MemberStore.Recovered read(Found found) throws IOException {
         MemberStorage storage = found.storage();
-        Optional<Snapshot> newest = storage.newestSnapshot();
+        Optional<SnapshotInfo> newest = storage.newestSnapshot();
         StateMachine state = newest.isPresent() ? load(storage, newest.get()) : new StateMachine();
-        long first = newest.map(Snapshot::lastIndex).orElse(0L) + 1;
+        long first = newest.map(SnapshotInfo::lastIndex).orElse(0L) + 1;
         long end = storage.log().end().index();
         List<LogRecord> records = storage.log().read(first, end, Long.MAX_VALUE);
         found.outline().begunWith(complete(state.roster()));
@@ -156,9 +156,9 @@ class DurableRecovery {
         storage.noteFormat(roster.format());
     }
 
-    private static StateMachine load(MemberStorage storage, Snapshot snapshot) throws IOException {
+    private static StateMachine load(MemberStorage storage, SnapshotInfo snapshot) throws IOException {
         SnapshotLoader loader = new SnapshotLoader();
-        try (SnapshotReader reader = storage.open(snapshot)) {
+        try (SnapshotFileReader reader = storage.open(snapshot)) {
             SnapshotChunks.readAll(reader, chunk -> loader.accept(ByteBuffer.wrap(chunk)));
         }
         StateMachine state = loader.finish();
@@ -174,13 +174,13 @@ class DurableRecovery {
     /** Returns a part of a snapshot, or nothing if it is not kept any more. */
     Optional<MemberStore.SnapshotPart> part(MemberStorage storage, LogPoint point, long position, long maxBytes)
             throws IOException {
-        Optional<Snapshot> kept = storage.snapshots().stream()
+        Optional<SnapshotInfo> kept = storage.snapshots().stream()
                 .filter(snapshot -> snapshot.point().equals(point))
                 .findFirst();
         if (kept.isEmpty()) {
             return Optional.empty();
         }
-        try (SnapshotReader reader = storage.open(kept.get())) {
+        try (SnapshotFileReader reader = storage.open(kept.get())) {
             return Optional.of(SnapshotChunks.readPart(reader, position, maxBytes));
         } catch (NoSuchFileException e) {
             return Optional.empty();

@@ -5,8 +5,8 @@ import static io.quorate.internal.Printable.printable;
 import io.quorate.embedded.log.DiskFullException;
 import io.quorate.embedded.log.FreeSpace;
 import io.quorate.embedded.log.MemberStorage;
-import io.quorate.embedded.log.Snapshot;
-import io.quorate.embedded.log.SnapshotWriter;
+import io.quorate.embedded.log.SnapshotInfo;
+import io.quorate.embedded.log.SnapshotFileWriter;
 import io.quorate.embedded.log.StorageFullException;
 import io.quorate.embedded.log.TransactionLog;
 import io.quorate.embedded.zab.EpochPromise;
@@ -114,10 +114,10 @@ final class DurableStore implements MemberStore {
     private boolean failed;
 
     /** The member's own snapshot, from its first part until it is published or abandoned. */
-    private @Nullable SnapshotWriter own;
+    private @Nullable SnapshotFileWriter own;
 
     /** A snapshot whose parts were deleted before the member knew. Its next part must not begin a new file. */
-    private @Nullable Snapshot discarded;
+    private @Nullable SnapshotInfo discarded;
 
     /** The failure that the member has not heard of yet. */
     private @Nullable Throwable untold;
@@ -193,8 +193,8 @@ final class DurableStore implements MemberStore {
         Task installation = () -> {
             discardOwn();
             LogPoint point = snapshot.point();
-            SnapshotWriter writer =
-                    fill(storage().beginReceiving(new Snapshot(point, snapshot.digest())), snapshot.content());
+            SnapshotFileWriter writer =
+                    fill(storage().beginReceiving(new SnapshotInfo(point, snapshot.digest())), snapshot.content());
             recovery.note(storage(), snapshot.roster());
             storage().install(writer);
             outline.installed(point, recovery.complete(snapshot.roster()));
@@ -205,7 +205,7 @@ final class DurableStore implements MemberStore {
     }
 
     /** Finishes a snapshot, or gives it up and holds no file open for it. */
-    private static SnapshotWriter fill(SnapshotWriter writer, List<byte[]> content) throws IOException {
+    private static SnapshotFileWriter fill(SnapshotFileWriter writer, List<byte[]> content) throws IOException {
         try (writer) {
             for (byte[] chunk : content) {
                 SnapshotChunks.write(writer, chunk);
@@ -260,27 +260,27 @@ final class DurableStore implements MemberStore {
 
     @Override
     public void addToSnapshot(LogPoint point, long digest, List<byte[]> part) {
-        Snapshot snapshot = new Snapshot(point, digest);
+        SnapshotInfo snapshot = new SnapshotInfo(point, digest);
         offer(() -> writeBeside(snapshot, part, false, writer -> listener().snapshotPartWritten()));
     }
 
     @Override
     public void keepSnapshot(LogPoint point, long digest, long baseIndex, List<byte[]> lastPart) {
-        Snapshot snapshot = new Snapshot(point, digest);
+        SnapshotInfo snapshot = new SnapshotInfo(point, digest);
         offer(() -> writeBeside(snapshot, lastPart, true, writer -> publish(writer, baseIndex)));
     }
 
     /**
      * Lets another thread write a part. {@code then} runs on the storage's thread, unless the snapshot is abandoned.
      */
-    private void writeBeside(Snapshot snapshot, List<byte[]> part, boolean isLast, Consumer<SnapshotWriter> then)
+    private void writeBeside(SnapshotInfo snapshot, List<byte[]> part, boolean isLast, Consumer<SnapshotFileWriter> then)
             throws IOException {
         if (snapshot.equals(discarded)) {
             reportAbandoned();
             return;
         }
         try {
-            SnapshotWriter writer = own == null ? storage().beginSnapshot(snapshot) : own;
+            SnapshotFileWriter writer = own == null ? storage().beginSnapshot(snapshot) : own;
             own = writer;
             runner.beside(() -> write(writer, part, isLast, then));
         } catch (StorageFullException | OutOfMemoryError e) {
@@ -290,7 +290,7 @@ final class DurableStore implements MemberStore {
     }
 
     /** Runs beside the storage's thread. */
-    private void write(SnapshotWriter writer, List<byte[]> part, boolean isLast, Consumer<SnapshotWriter> then) {
+    private void write(SnapshotFileWriter writer, List<byte[]> part, boolean isLast, Consumer<SnapshotFileWriter> then) {
         try {
             for (byte[] chunk : part) {
                 if (closing) {
@@ -311,7 +311,7 @@ final class DurableStore implements MemberStore {
         }
     }
 
-    private void onWritten(SnapshotWriter writer, Consumer<SnapshotWriter> then) {
+    private void onWritten(SnapshotFileWriter writer, Consumer<SnapshotFileWriter> then) {
         if (writer == own) {
             then.accept(writer);
         } else {
@@ -324,7 +324,7 @@ final class DurableStore implements MemberStore {
      * part.
      */
     private void discardOwn() throws InterruptedIOException {
-        SnapshotWriter writer = own;
+        SnapshotFileWriter writer = own;
         if (writer == null) {
             return;
         }
@@ -343,7 +343,7 @@ final class DurableStore implements MemberStore {
         listener().snapshotAbandoned();
     }
 
-    private void publish(SnapshotWriter writer, long baseIndex) {
+    private void publish(SnapshotFileWriter writer, long baseIndex) {
         own = null;
         MemberStorage open = storage();
         open.publish(writer);

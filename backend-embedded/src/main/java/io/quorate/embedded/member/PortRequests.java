@@ -1,6 +1,6 @@
 package io.quorate.embedded.member;
 
-import io.quorate.embedded.tree.Limit;
+import io.quorate.embedded.tree.LimitKind;
 import io.quorate.embedded.tree.Request;
 import io.quorate.embedded.tree.Result;
 import io.quorate.embedded.tree.SessionView;
@@ -65,7 +65,7 @@ final class PortRequests<R> {
             // A client would take the refusal of a claim or of a close for the end of its session.
             return null;
         }
-        return full ? new Result.LimitExceeded(Limit.WAITING_BYTES, 0, limit, bytes + weight) : null;
+        return full ? new Result.LimitExceeded(LimitKind.WAITING_BYTES, 0, limit, bytes + weight) : null;
     }
 
     /** Forgets a session that has ended. */

@@ -124,7 +124,7 @@ public final class Serving {
     /** The epoch in which the member serves, 0 while it does not. */
     private long epoch;
 
-    private @Nullable Leadership leadership;
+    private @Nullable LeaderProcessor leadership;
     private @Nullable Observer observer;
     private long leaderConnection;
     private long version;
@@ -188,7 +188,7 @@ public final class Serving {
         if (broadcasts) {
             epoch = present;
             leaderConnection = leads ? SELF : links.to(peer.leader());
-            leadership = leads ? new Leadership(member, this) : null;
+            leadership = leads ? new LeaderProcessor(member, this) : null;
             disk.reportRoom();
         }
     }

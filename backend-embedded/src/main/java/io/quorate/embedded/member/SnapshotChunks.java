@@ -1,7 +1,7 @@
 package io.quorate.embedded.member;
 
-import io.quorate.embedded.log.SnapshotReader;
-import io.quorate.embedded.log.SnapshotWriter;
+import io.quorate.embedded.log.SnapshotFileReader;
+import io.quorate.embedded.log.SnapshotFileWriter;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,7 +21,7 @@ final class SnapshotChunks {
 
     private SnapshotChunks() {}
 
-    static void write(SnapshotWriter writer, byte[] chunk) throws IOException {
+    static void write(SnapshotFileWriter writer, byte[] chunk) throws IOException {
         if (chunk.length > MAX_BYTES) {
             throw new IOException("a chunk of a snapshot has " + chunk.length + " bytes; at most " + MAX_BYTES
                     + " could be read back");
@@ -30,14 +30,14 @@ final class SnapshotChunks {
         writer.write(chunk);
     }
 
-    static void readAll(SnapshotReader reader, Consumer<byte[]> receiver) throws IOException {
+    static void readAll(SnapshotFileReader reader, Consumer<byte[]> receiver) throws IOException {
         for (byte[] chunk = read(reader); chunk != null; chunk = read(reader)) {
             receiver.accept(chunk);
         }
     }
 
     /** Reads the chunks from a position in the content on, until they have {@code maxBytes} or the content ends. */
-    static MemberStore.SnapshotPart readPart(SnapshotReader reader, long position, long maxBytes) throws IOException {
+    static MemberStore.SnapshotPart readPart(SnapshotFileReader reader, long position, long maxBytes) throws IOException {
         reader.seek(position);
         List<byte[]> chunks = new ArrayList<>();
         long next = position;
@@ -52,7 +52,7 @@ final class SnapshotChunks {
     }
 
     /** Returns the next chunk, or {@code null} at the end. */
-    private static byte @Nullable [] read(SnapshotReader reader) throws IOException {
+    private static byte @Nullable [] read(SnapshotFileReader reader) throws IOException {
         byte[] prefix = reader.readNBytes(Integer.BYTES);
         if (prefix.length == 0) {
             return null;

@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param slow whether a recent operation took longer than it should
  * @param figures how long it takes to make records durable, if it is a disk
  */
-public record StoreHealth(FreeSpace space, boolean full, boolean stalled, boolean slow, Optional<DiskFigures> figures) {
+public record StoreHealth(FreeSpace space, boolean full, boolean stalled, boolean slow, Optional<DiskMetrics> figures) {
 
     /** The state of a storage without problems. */
     public static final StoreHealth GOOD =

@@ -16,7 +16,7 @@ import io.quorate.SessionExpiredException;
 import io.quorate.SessionId;
 import io.quorate.Subscription;
 import io.quorate.TooLargeException;
-import io.quorate.embedded.tree.Limit;
+import io.quorate.embedded.tree.LimitKind;
 import io.quorate.embedded.tree.TreeLimits;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.Capabilities;
@@ -60,8 +60,8 @@ public final class ClientSession implements Session {
     final ClosableEventLoop eventLoop;
     final Namespace namespace;
     final PublishedState state;
-    final Renewal renewal;
-    final Admission.Share share;
+    final SessionProof renewal;
+    final AdmissionControl.Share share;
     final SessionCore core;
     private final SessionOptions options;
     private final SessionId id;
@@ -76,7 +76,7 @@ public final class ClientSession implements Session {
         this.namespace = new Namespace(options.namespace());
         this.id = new SessionId(id);
         this.state = new PublishedState(toString());
-        this.renewal = new Renewal(options.timeout(), sentNanos);
+        this.renewal = new SessionProof(options.timeout(), sentNanos);
         this.share = frontEnd.admission.newShare();
         this.core = new SessionCore(this);
     }
@@ -129,21 +129,21 @@ public final class ClientSession implements Session {
     public CompletableFuture<Optional<Entry>> get(Key key, Read mode) {
         refuseRoot(key, "read");
         Key absolute = namespace.absolute(key);
-        return submit(new Operation.Reading<Optional<Entry>>(
+        return submit(new SessionOperation.Reading<Optional<Entry>>(
                 mode, absolute, tree -> tree.get(absolute), entry -> entry.map(namespace::relative)));
     }
 
     @Override
     public CompletableFuture<Listing> list(Key parent, Listing.Content content, Read mode) {
         Key absolute = namespace.absolute(parent);
-        return submit(new Operation.Reading<>(
+        return submit(new SessionOperation.Reading<>(
                 mode, absolute, tree -> tree.list(absolute, content), listing -> namespace.relative(parent, listing)));
     }
 
     @Override
     public CompletableFuture<Snapshot> snapshot(Key prefix) {
         Key absolute = namespace.absolute(prefix);
-        return submit(new Operation.Reading<>(
+        return submit(new SessionOperation.Reading<>(
                 Read.LATEST,
                 absolute,
                 tree -> tree.snapshot(absolute),
@@ -153,10 +153,10 @@ public final class ClientSession implements Session {
     @Override
     public CompletableFuture<CommitResult> commit(Commit commit) {
         capabilities().check(commit);
-        Operation.Committing operation = new Operation.Committing(commit, namespace.absolute(commit));
+        SessionOperation.Committing operation = new SessionOperation.Committing(commit, namespace.absolute(commit));
         if (operation.bytes > MAX_REQUEST_BYTES) {
             return CompletableFuture.failedFuture(
-                    new TooLargeException(Limit.TXN_BYTES.what(), TreeLimits.HARD_TXN_BYTES, operation.bytes));
+                    new TooLargeException(LimitKind.TXN_BYTES.what(), TreeLimits.HARD_TXN_BYTES, operation.bytes));
         }
         return submit(operation);
     }
@@ -171,7 +171,7 @@ public final class ClientSession implements Session {
         for (Key queue : all) {
             absolute.add(absoluteQueue(queue, label, value));
         }
-        return submit(new Operation.Enqueuing(this, all, absolute, label, value, listsAhead));
+        return submit(new SessionOperation.Enqueuing(this, all, absolute, label, value, listsAhead));
     }
 
     private Key absoluteQueue(Key queue, String label, @Nullable Bytes value) {
@@ -192,7 +192,7 @@ public final class ClientSession implements Session {
             throw new IllegalArgumentException(
                     printable(ticket.key() + " belongs to session " + ticket.owner() + ", not to " + id));
         }
-        Operation<@Nullable Void> removal = new Operation.Dequeuing(namespace.absolute(ticket.key()));
+        SessionOperation<@Nullable Void> removal = new SessionOperation.Dequeuing(namespace.absolute(ticket.key()));
         if (isOver()) {
             return CompletableFuture.failedFuture(over());
         }
@@ -207,7 +207,7 @@ public final class ClientSession implements Session {
         }
     }
 
-    private <T extends @Nullable Object> CompletableFuture<T> submit(Operation<T> operation) {
+    private <T extends @Nullable Object> CompletableFuture<T> submit(SessionOperation<T> operation) {
         if (isOver()) {
             return CompletableFuture.failedFuture(over());
         }
@@ -219,7 +219,7 @@ public final class ClientSession implements Session {
         return add(operation);
     }
 
-    private <T extends @Nullable Object> CompletableFuture<T> add(Operation<T> operation) {
+    private <T extends @Nullable Object> CompletableFuture<T> add(SessionOperation<T> operation) {
         frontEnd.submit(eventLoop, () -> core.link.add(operation));
         return operation.future;
     }

@@ -15,12 +15,12 @@ final class EventLoopOutbox {
 
     private final FrontEnd frontEnd;
     private final ClosableEventLoop eventLoop;
-    private final Admission.Share share;
+    private final AdmissionControl.Share share;
     private final List<Runnable> tasks = new ArrayList<>();
     private int released;
     private long releasedBytes;
 
-    EventLoopOutbox(FrontEnd frontEnd, ClosableEventLoop eventLoop, Admission.Share share) {
+    EventLoopOutbox(FrontEnd frontEnd, ClosableEventLoop eventLoop, AdmissionControl.Share share) {
         this.frontEnd = frontEnd;
         this.eventLoop = eventLoop;
         this.share = share;

@@ -2,7 +2,7 @@ package io.quorate.embedded.session;
 
 import io.quorate.Subscription;
 import io.quorate.embedded.member.HeapBudget;
-import io.quorate.embedded.member.Life;
+import io.quorate.embedded.member.Lifecycle;
 import io.quorate.embedded.member.Member;
 import io.quorate.spi.Ticker;
 import java.time.Duration;
@@ -29,7 +29,7 @@ public final class FrontEnd {
     final Ticker ticker;
     final RandomGenerator random;
     final Duration connectionTimeout;
-    final Admission admission;
+    final AdmissionControl admission;
 
     /** The open sessions. Confined to the loop. */
     final Set<ClientSession> sessions = new LinkedHashSet<>();
@@ -65,7 +65,7 @@ public final class FrontEnd {
             Duration connectionTimeout,
             HeapBudget heap) {
         this.members = members;
-        this.admission = new Admission(heap);
+        this.admission = new AdmissionControl(heap);
         this.wakeUp = wakeUp;
         this.timers = timers;
         this.ticker = timers.ticker;
@@ -206,7 +206,7 @@ public final class FrontEnd {
     }
 
     boolean isAnyAlive() {
-        return members.get().stream().anyMatch(member -> member.life() == Life.RUNNING);
+        return members.get().stream().anyMatch(member -> member.life() == Lifecycle.RUNNING);
     }
 
     /**

@@ -23,7 +23,7 @@ final class SessionCore {
     private final ClientSession session;
     private final FrontEnd frontEnd;
     private final EventLoopOutbox outbox;
-    private final Renewal renewal;
+    private final SessionProof renewal;
     final SessionLink link;
 
     /** Completes on the event loop when the session has ended. */
@@ -244,7 +244,7 @@ final class SessionCore {
     }
 
     void failUnanswered() {
-        for (Operation<?> operation : link.removeAll()) {
+        for (SessionOperation<?> operation : link.removeAll()) {
             tell(() -> operation.future.completeExceptionally(
                     operation.isOfUnknownOutcome() ? session.unknown() : session.over()));
         }

@@ -5,8 +5,8 @@ import io.quorate.embedded.member.Member;
 import io.quorate.embedded.member.Serving;
 import io.quorate.embedded.tree.Result;
 import io.quorate.embedded.tree.StateMachine;
-import io.quorate.embedded.tree.Verdict;
-import io.quorate.embedded.tree.Watcher;
+import io.quorate.embedded.tree.ValidationResult;
+import io.quorate.embedded.tree.RegisteredWatch;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.Read;
 import java.util.ArrayDeque;
@@ -41,18 +41,18 @@ final class SessionLink implements Serving.Client {
     private final SessionCore core;
     private final FrontEnd frontEnd;
     final long session;
-    private final Renewal renewal;
+    private final SessionProof renewal;
     private final ClosableEventLoop eventLoop;
     private final EventLoopOutbox outbox;
-    final Watches watches;
+    final SessionWatches watches;
 
-    private final ArrayDeque<Operation<?>> waiting = new ArrayDeque<>();
+    private final ArrayDeque<SessionOperation<?>> waiting = new ArrayDeque<>();
 
     /** The operations in flight without a result. Those that have one were sent before them. */
-    private final ArrayDeque<Operation<?>> sent = new ArrayDeque<>();
+    private final ArrayDeque<SessionOperation<?>> sent = new ArrayDeque<>();
 
-    private final ArrayDeque<Operation<?>> captured = new ArrayDeque<>();
-    private final ArrayDeque<Operation.Reading<?>> readsInFlight = new ArrayDeque<>();
+    private final ArrayDeque<SessionOperation<?>> captured = new ArrayDeque<>();
+    private final ArrayDeque<SessionOperation.Reading<?>> readsInFlight = new ArrayDeque<>();
     private long bytesInFlight;
     private long lastNumber;
     private long acknowledged;
@@ -78,7 +78,7 @@ final class SessionLink implements Serving.Client {
         this.renewal = session.renewal;
         this.eventLoop = session.eventLoop;
         this.outbox = outbox;
-        this.watches = new Watches(this, session.namespace, outbox);
+        this.watches = new SessionWatches(this, session.namespace, outbox);
         this.seen = this.session;
     }
 
@@ -171,7 +171,7 @@ final class SessionLink implements Serving.Client {
 
     /** Begins a watch; returns the state that its changes follow, or {@code null} if no member hears of it. */
     @Nullable
-    StateMachine watch(Watcher watcher) {
+    StateMachine watch(RegisteredWatch watcher) {
         Serving to = reach();
         if (to == null) {
             return null;
@@ -180,7 +180,7 @@ final class SessionLink implements Serving.Client {
         return see(to.state());
     }
 
-    void unwatch(Watcher watcher) {
+    void unwatch(RegisteredWatch watcher) {
         Serving to = serving();
         if (to != null) {
             to.watches().remove(watcher);
@@ -197,7 +197,7 @@ final class SessionLink implements Serving.Client {
     // ---- sending
 
     /** Takes an operation that was admitted. */
-    void add(Operation<?> operation) {
+    void add(SessionOperation<?> operation) {
         // The client has been told that the session is closed as soon as nothing was left.
         boolean isOver = core.ended || (core.closing && isEmpty());
         waiting.add(operation);
@@ -215,8 +215,8 @@ final class SessionLink implements Serving.Client {
     /** Sends what may be sent. */
     void pump() {
         for (Serving to = serving(); to != null && hasWindow(to) && !waiting.isEmpty(); to = serving()) {
-            Operation<?> next = waiting.element();
-            if (next instanceof Operation.Writing<?> write && followsReadOfSameKey(write)) {
+            SessionOperation<?> next = waiting.element();
+            if (next instanceof SessionOperation.Writing<?> write && followsReadOfSameKey(write)) {
                 return;
             }
             waiting.remove();
@@ -255,8 +255,8 @@ final class SessionLink implements Serving.Client {
         return sent.size() + captured.size() < WINDOW && bytesInFlight <= to.windowBytes();
     }
 
-    private boolean followsReadOfSameKey(Operation.Writing<?> write) {
-        for (Operation.Reading<?> read : readsInFlight) {
+    private boolean followsReadOfSameKey(SessionOperation.Writing<?> write) {
+        for (SessionOperation.Reading<?> read : readsInFlight) {
             if (write.touches(read.key)) {
                 return true;
             }
@@ -264,17 +264,17 @@ final class SessionLink implements Serving.Client {
         return false;
     }
 
-    private void send(Operation<?> operation, Serving to) {
+    private void send(SessionOperation<?> operation, Serving to) {
         // The time of the round is a little early, as a proof needs it, and is read once for many operations.
         operation.begin(frontEnd.roundNanos());
         bytesInFlight += operation.bytes;
         sent.add(operation);
-        if (operation instanceof Operation.Writing<?> write) {
+        if (operation instanceof SessionOperation.Writing<?> write) {
             write.number = write.number == 0 ? ++lastNumber : write.number;
             if (arrives(Interference.Message.WRITE)) {
                 send(write, to);
             }
-        } else if (operation instanceof Operation.Reading<?> read) {
+        } else if (operation instanceof SessionOperation.Reading<?> read) {
             readsInFlight.add(read);
             if (arrives(Interference.Message.OTHER)) {
                 send(read, to);
@@ -282,8 +282,8 @@ final class SessionLink implements Serving.Client {
         }
     }
 
-    private void send(Operation.Writing<?> write, Serving to) {
-        Optional<Verdict.Answer> known =
+    private void send(SessionOperation.Writing<?> write, Serving to) {
+        Optional<ValidationResult.Answer> known =
                 write.sends == 1 ? Optional.empty() : to.state().answer(session, write.number);
         if (known.isPresent()) {
             answered(write, known.get().index(), known.get().result(), to);
@@ -292,7 +292,7 @@ final class SessionLink implements Serving.Client {
         }
     }
 
-    private void send(Operation.Reading<?> read, Serving to) {
+    private void send(SessionOperation.Reading<?> read, Serving to) {
         if (read.mode == Read.ANY) {
             onProgress();
             return;
@@ -316,7 +316,7 @@ final class SessionLink implements Serving.Client {
 
     @Override
     public void onApplied(long operation, long index, Result result) {
-        Operation.Writing<?> write = withoutResult(operation);
+        SessionOperation.Writing<?> write = withoutResult(operation);
         Serving from = serving();
         if (write != null && from != null) {
             write.applied(index, result, from.state());
@@ -326,21 +326,21 @@ final class SessionLink implements Serving.Client {
 
     @Override
     public void onAnswered(long operation, long index, Result result) {
-        Operation.Writing<?> write = withoutResult(operation);
+        SessionOperation.Writing<?> write = withoutResult(operation);
         Serving from = serving();
         if (write != null && from != null && write.result == null) {
             answered(write, index, result, from);
         }
     }
 
-    private void answered(Operation.Writing<?> write, long index, Result result, Serving from) {
+    private void answered(SessionOperation.Writing<?> write, long index, Result result, Serving from) {
         write.answered(index, result);
         from.wakeAt(index, session);
     }
 
-    private Operation.@Nullable Writing<?> withoutResult(long number) {
-        for (Operation<?> operation : sent) {
-            if (operation instanceof Operation.Writing<?> write && write.number == number) {
+    private SessionOperation.@Nullable Writing<?> withoutResult(long number) {
+        for (SessionOperation<?> operation : sent) {
+            if (operation instanceof SessionOperation.Writing<?> write && write.number == number) {
                 return write;
             }
         }
@@ -358,7 +358,7 @@ final class SessionLink implements Serving.Client {
     }
 
     private void answer() {
-        for (Operation<?> next = captured.peek(); next != null && next.confirmed; next = captured.peek()) {
+        for (SessionOperation<?> next = captured.peek(); next != null && next.confirmed; next = captured.peek()) {
             if (!isAnswered(next)) {
                 return;
             }
@@ -367,10 +367,10 @@ final class SessionLink implements Serving.Client {
         }
     }
 
-    private void finish(Operation<?> operation) {
+    private void finish(SessionOperation<?> operation) {
         bytesInFlight -= operation.bytes;
         outbox.release(operation.bytes);
-        if (operation instanceof Operation.Writing<?> write) {
+        if (operation instanceof SessionOperation.Writing<?> write) {
             acknowledged = write.number;
         } else {
             readsInFlight.remove();
@@ -388,8 +388,8 @@ final class SessionLink implements Serving.Client {
     }
 
     /** Returns whether the answer arrives and ends the operation. */
-    private boolean isAnswered(Operation<?> operation) {
-        if (!(operation instanceof Operation.Writing<?> write)) {
+    private boolean isAnswered(SessionOperation<?> operation) {
+        if (!(operation instanceof SessionOperation.Writing<?> write)) {
             return arrives(Interference.Message.OTHER);
         } else if (!arrives(Interference.Message.WRITE_REPLY)) {
             return false;
@@ -408,7 +408,7 @@ final class SessionLink implements Serving.Client {
         return true;
     }
 
-    private void fail(Operation<?> operation, RuntimeException failure) {
+    private void fail(SessionOperation<?> operation, RuntimeException failure) {
         outbox.offer(() -> operation.future.completeExceptionally(failure));
     }
 
@@ -431,7 +431,7 @@ final class SessionLink implements Serving.Client {
      * keep their numbers, in case the session finds the ensemble that it knew after all.
      */
     void failStale(RuntimeException stale, RuntimeException unknown) {
-        for (Operation<?> operation : List.copyOf(waiting)) {
+        for (SessionOperation<?> operation : List.copyOf(waiting)) {
             if (operation.mayFail()) {
                 waiting.remove(operation);
                 outbox.release(operation.bytes);
@@ -442,8 +442,8 @@ final class SessionLink implements Serving.Client {
         }
     }
 
-    List<Operation<?>> removeAll() {
-        List<Operation<?>> unanswered = new ArrayList<>(waiting);
+    List<SessionOperation<?>> removeAll() {
+        List<SessionOperation<?>> unanswered = new ArrayList<>(waiting);
         waiting.clear();
         unanswered.forEach(operation -> outbox.release(operation.bytes));
         return unanswered;

@@ -2,7 +2,7 @@ package io.quorate.embedded.session;
 
 import io.quorate.embedded.tree.NodeChange;
 import io.quorate.embedded.tree.StateMachine;
-import io.quorate.embedded.tree.Watcher;
+import io.quorate.embedded.tree.RegisteredWatch;
 import io.quorate.spi.WatchBatch;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class WatchGroup {
 
     final ClientWatch.Place place;
-    final Watcher watcher;
+    final RegisteredWatch watcher;
     private final SessionLink link;
     private final Namespace namespace;
     private final WatchView view;
@@ -36,7 +36,7 @@ final class WatchGroup {
         this.place = place;
         this.view = new WatchView(namespace, place);
         this.deliveries = deliveries;
-        this.watcher = new Watcher(link.session, place.absolute(), place.scope(), this::onChanges);
+        this.watcher = new RegisteredWatch(link.session, place.absolute(), place.scope(), this::onChanges);
     }
 
     boolean isEmpty() {

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
  *
  * <p>It may if all configured members say that they are new. The configuration may be outdated, though: the cluster may
  * have grown, and live on in members that it does not name. Those have larger ids, so they keep connecting to this
- * member, and send a {@linkplain Notices notice} when it refuses them. A member therefore listens for a while before it
+ * member, and send a {@linkplain UnknownPeers notice} when it refuses them. A member therefore listens for a while before it
  * says that it is new, and never says so after a notice.
  *
  * <p>One thread calls {@link #decide}. Any thread may call the other methods.
@@ -43,8 +43,8 @@ final class ClusterStart {
     }
 
     /** Returns this member's answer to others. */
-    Standing standing() {
-        return mayBegin && listened && network.notices.anySender().isEmpty() ? Standing.NEW : Standing.UNKNOWN;
+    BootstrapStatus standing() {
+        return mayBegin && listened && network.notices.anySender().isEmpty() ? BootstrapStatus.NEW : BootstrapStatus.UNKNOWN;
     }
 
     /** Returns why a notice keeps this member from beginning. */
@@ -58,12 +58,12 @@ final class ClusterStart {
     }
 
     /** Asks all other members until all are new or one is established, or the port is closed. */
-    void decide(Consumer<Standing> answer) {
+    void decide(Consumer<BootstrapStatus> answer) {
         boolean warned = false;
         while (!network.isClosed()) {
             listened = listened || hasListened();
-            Standing standing = askRound();
-            if (standing != Standing.UNKNOWN) {
+            BootstrapStatus standing = askRound();
+            if (standing != BootstrapStatus.UNKNOWN) {
                 answer.accept(standing);
                 return;
             }
@@ -88,22 +88,22 @@ final class ClusterStart {
         return true;
     }
 
-    private Standing askRound() {
+    private BootstrapStatus askRound() {
         boolean allNew = true;
         for (int member : new TreeSet<>(settings.members().all().keySet())) {
-            Standing standing = member == settings.member() ? Standing.NEW : network.dialer.ask(member);
-            if (standing == Standing.ESTABLISHED) {
+            BootstrapStatus standing = member == settings.member() ? BootstrapStatus.NEW : network.dialer.ask(member);
+            if (standing == BootstrapStatus.ESTABLISHED) {
                 return standing;
             }
-            if (standing == Standing.UNKNOWN && listened && mentioned.add(member)) {
+            if (standing == BootstrapStatus.UNKNOWN && listened && mentioned.add(member)) {
                 log.info(
                         "member {} waits for member {} at {}: a new cluster begins when all members are ready",
                         settings.member(),
                         member,
                         settings.members().all().get(member));
             }
-            allNew &= standing == Standing.NEW;
+            allNew &= standing == BootstrapStatus.NEW;
         }
-        return allNew && standing() == Standing.NEW ? Standing.NEW : Standing.UNKNOWN;
+        return allNew && standing() == BootstrapStatus.NEW ? BootstrapStatus.NEW : BootstrapStatus.UNKNOWN;
     }
 }

@@ -45,19 +45,19 @@ final class Dialer {
     }
 
     /** The answer to a probe, and the certificate of its sender if members use certificates. */
-    record Answer(Standing standing, @Nullable PeerCertificate certificate) {}
+    record Answer(BootstrapStatus standing, @Nullable PeerCertificate certificate) {}
 
     /** One connection attempt and one probe for each member, also while those of the last run end. */
     private static final int HANDSHAKES_PER_MEMBER = 4;
 
     private final TcpSettings settings;
     private final Handshake handshake;
-    private final Reasons reasons;
+    private final ConnectionFailures reasons;
     private final Consumer<InetAddress> onResolved;
     final PendingHandshakes pending;
 
     /** Creates a dialer. {@code onResolved} receives the addresses of members after each lookup. */
-    Dialer(TcpSettings settings, Handshake handshake, Reasons reasons, Consumer<InetAddress> onResolved) {
+    Dialer(TcpSettings settings, Handshake handshake, ConnectionFailures reasons, Consumer<InetAddress> onResolved) {
         this.settings = settings;
         this.handshake = handshake;
         this.reasons = reasons;
@@ -125,7 +125,7 @@ final class Dialer {
      */
     private void giveNotice(int member, PeerAddress address) {
         try {
-            if (settings.standing().get() == Standing.ESTABLISHED) {
+            if (settings.standing().get() == BootstrapStatus.ESTABLISHED) {
                 Answer unused = visit(member, address, Handshake.Purpose.NOTICE, "");
             }
         } catch (IOException e) {
@@ -146,7 +146,7 @@ final class Dialer {
         } else if (refusal != null || e instanceof FrameException || e instanceof SSLException) {
             String why = reason(e);
             reasons.obstructs(member, why);
-            if (reasons.isNew(member, "connecting " + Reasons.kind(e))) {
+            if (reasons.isNew(member, "connecting " + ConnectionFailures.kind(e))) {
                 log.warn("member {} cannot connect to member {} at {}: {}", settings.member(), member, address, why);
                 return;
             }
@@ -266,8 +266,8 @@ final class Dialer {
         }
     }
 
-    /** Asks a member for its standing. Returns {@link Standing#UNKNOWN} after a failure. */
-    Standing ask(int member) {
+    /** Asks a member for its standing. Returns {@link BootstrapStatus#UNKNOWN} after a failure. */
+    BootstrapStatus ask(int member) {
         try {
             return probe(member).standing();
         } catch (IOException e) {
@@ -275,7 +275,7 @@ final class Dialer {
         } catch (RuntimeException | Error e) {
             log.error("member {} could not ask member {} and will try again", settings.member(), member, e);
         }
-        return Standing.UNKNOWN;
+        return BootstrapStatus.UNKNOWN;
     }
 
     private PeerAddress addressOf(int member) {

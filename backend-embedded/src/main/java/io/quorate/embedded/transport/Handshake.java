@@ -60,11 +60,11 @@ final class Handshake {
 
     // The positions in these lists are part of the protocol.
     private static final List<Purpose> PURPOSES = List.of(Purpose.JOIN, Purpose.PROBE, Purpose.CHANGE, Purpose.NOTICE);
-    private static final List<Standing> STANDINGS = List.of(Standing.UNKNOWN, Standing.NEW, Standing.ESTABLISHED);
+    private static final List<BootstrapStatus> STANDINGS = List.of(BootstrapStatus.UNKNOWN, BootstrapStatus.NEW, BootstrapStatus.ESTABLISHED);
 
     enum Purpose {
         JOIN,
-        /** To ask for the other member's {@link Standing}. */
+        /** To ask for the other member's {@link BootstrapStatus}. */
         PROBE,
         /**
          * To let the other member change the ensemble. The dialer may use the identity of any member, also of this one.
@@ -81,9 +81,9 @@ final class Handshake {
      * @param standing returns the answer to a probe
      * @param format the newest format that it knows
      */
-    record Self(UUID cluster, int id, long incarnation, AddressBook members, Supplier<Standing> standing, int format) {
+    record Self(UUID cluster, int id, long incarnation, AddressBook members, Supplier<BootstrapStatus> standing, int format) {
 
-        Self(UUID cluster, int id, long incarnation, AddressBook members, Supplier<Standing> standing) {
+        Self(UUID cluster, int id, long incarnation, AddressBook members, Supplier<BootstrapStatus> standing) {
             this(cluster, id, incarnation, members, standing, ZabConfig.NEWEST_FORMAT);
         }
     }
@@ -93,14 +93,14 @@ final class Handshake {
      *
      * @param purpose the purpose for which the dialer has opened it
      * @param peer the other end
-     * @param standing the other end's answer to a probe; {@link Standing#UNKNOWN} at the acceptor
+     * @param standing the other end's answer to a probe; {@link BootstrapStatus#UNKNOWN} at the acceptor
      * @param reader reads frames of the other end only
      */
-    record Established(Purpose purpose, LinkIdentity peer, Standing standing, FrameReader reader, FrameWriter writer) {}
+    record Established(Purpose purpose, LinkIdentity peer, BootstrapStatus standing, FrameReader reader, FrameWriter writer) {}
 
     private record Hello(Purpose purpose, int target, long listHash, int format) {}
 
-    private record Welcome(Standing standing, int format) {}
+    private record Welcome(BootstrapStatus standing, int format) {}
 
     private final Self self;
     private final @Nullable ClusterKey key;
@@ -180,7 +180,7 @@ final class Handshake {
         BinaryInput input = new BinaryInput(ByteBuffer.wrap(welcome));
         try {
             int target = input.count(Integer.MAX_VALUE);
-            Standing standing = PeerMessageCodec.choose(STANDINGS, input, "standing");
+            BootstrapStatus standing = PeerMessageCodec.choose(STANDINGS, input, "standing");
             long listHash = input.fixed();
             int format = input.count(Integer.MAX_VALUE);
             byte[] unused = input.raw(NONCE_BYTES);
@@ -260,7 +260,7 @@ final class Handshake {
             check(admission.apply(peer), peer, writer);
         }
         writer.write(ACCEPTED, new byte[0]);
-        return begin(new Established(greeting.purpose(), peer, Standing.UNKNOWN, reader, writer), greeting.format());
+        return begin(new Established(greeting.purpose(), peer, BootstrapStatus.UNKNOWN, reader, writer), greeting.format());
     }
 
     private static Hello readHello(byte[] hello) throws FrameException {

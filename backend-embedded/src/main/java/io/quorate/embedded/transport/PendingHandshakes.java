@@ -34,7 +34,7 @@ final class PendingHandshakes {
         boolean crowded = false;
         while (since.size() > max) {
             crowded = true;
-            Crowding.suspects(List.copyOf(since.entrySet()), each -> origin(each.getKey())).stream()
+            HandshakeEviction.suspects(List.copyOf(since.entrySet()), each -> origin(each.getKey())).stream()
                     .min(Map.Entry.comparingByValue())
                     .ifPresent(oldest -> closeIfPending(oldest.getKey()));
         }
@@ -43,7 +43,7 @@ final class PendingHandshakes {
 
     private static String origin(Socket socket) {
         InetAddress address = socket.getInetAddress();
-        return address == null ? "" : Crowding.origin(address.getHostAddress());
+        return address == null ? "" : HandshakeEviction.origin(address.getHostAddress());
     }
 
     private void closeIfPending(Socket socket) {

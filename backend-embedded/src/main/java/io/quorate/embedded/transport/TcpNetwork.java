@@ -53,9 +53,9 @@ public final class TcpNetwork implements Network, Closeable {
     private final PendingHandshakes greeted;
 
     final Dialer dialer;
-    final Notices notices;
+    final UnknownPeers notices;
     private final AddressChecks addresses;
-    final Reasons reasons = new Reasons();
+    final ConnectionFailures reasons = new ConnectionFailures();
     private final ConnectionRate rate;
     private final AtomicLong refused = new AtomicLong();
     private final AtomicLong lastWarning;
@@ -93,7 +93,7 @@ public final class TcpNetwork implements Network, Closeable {
         this.nextCertificateCheck = settings.now();
         this.nextNameCheck = settings.now();
         this.nextAddressCheck = settings.now();
-        this.notices = new Notices(settings);
+        this.notices = new UnknownPeers(settings);
         this.addresses = new AddressChecks(settings, this);
         this.lastSweep = settings.now();
         this.lastWarning = new AtomicLong(settings.now() - TimeUnit.DAYS.toNanos(1));
@@ -162,7 +162,7 @@ public final class TcpNetwork implements Network, Closeable {
         return pending.hasOlderThan(time) || greeted.hasOlderThan(time);
     }
 
-    private Standing standing() {
+    private BootstrapStatus standing() {
         ClusterStart deciding = start;
         return deciding == null ? settings.standing().get() : deciding.standing();
     }
@@ -415,7 +415,7 @@ public final class TcpNetwork implements Network, Closeable {
     public static String ask(TcpSettings settings, int member, String command, Duration timeout) throws IOException {
         Handshake handshake = new Handshake(
                 settings.self(settings.standing()), settings.security().key(), settings.random());
-        return new Dialer(settings, handshake, new Reasons(), address -> {}).ask(member, command, timeout);
+        return new Dialer(settings, handshake, new ConnectionFailures(), address -> {}).ask(member, command, timeout);
     }
 
     private void reportRefused(Socket socket, IOException e) {
@@ -535,7 +535,7 @@ public final class TcpNetwork implements Network, Closeable {
      * @param answer called once, on a thread of this port, which it must not block for long
      * @throws IllegalStateException if the system has no thread left
      */
-    public void probeAll(boolean mayBegin, Consumer<Standing> answer) {
+    public void probeAll(boolean mayBegin, Consumer<BootstrapStatus> answer) {
         ClusterStart deciding = new ClusterStart(settings, this, mayBegin);
         start = deciding;
         threads.start("probe", () -> {

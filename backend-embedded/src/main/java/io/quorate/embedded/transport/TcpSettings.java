@@ -26,7 +26,7 @@ public record TcpSettings(
         AddressBook members,
         PeerSecurity security,
         Duration silence,
-        Supplier<Standing> standing,
+        Supplier<BootstrapStatus> standing,
         RandomGenerator random,
         LongSupplier monotonicNanos,
         Driving driving,
@@ -101,7 +101,7 @@ public record TcpSettings(
         return monotonicNanos.getAsLong();
     }
 
-    Handshake.Self self(Supplier<Standing> answer) {
+    Handshake.Self self(Supplier<BootstrapStatus> answer) {
         return new Handshake.Self(cluster, member, incarnation, members, answer);
     }
 }

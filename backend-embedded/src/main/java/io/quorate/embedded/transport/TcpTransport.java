@@ -334,7 +334,7 @@ final class TcpTransport implements Transport {
         if (link.hasLasted()) {
             network.reasons.forget(link.member());
         }
-        if (network.reasons.isNew(link.member(), Reasons.kind(reason))) {
+        if (network.reasons.isNew(link.member(), ConnectionFailures.kind(reason))) {
             log.warn(
                     "member {} closed the connection to member {}: {}",
                     settings.member(),

@@ -129,7 +129,7 @@ public final class AnswerCodec {
                 new Result.Failed(input.constant(Result.Reason.values(), "reason"), input.count(Integer.MAX_VALUE));
             case LIMIT_EXCEEDED ->
                 new Result.LimitExceeded(
-                        input.constant(Limit.values(), "limit"),
+                        input.constant(LimitKind.values(), "limit"),
                         input.count(Integer.MAX_VALUE),
                         input.number(),
                         input.number());

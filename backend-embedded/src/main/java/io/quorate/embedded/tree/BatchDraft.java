@@ -60,7 +60,7 @@ record BatchDraft(Draft draft, List<AccessList.Identity> client, StatedRevisions
         }
         int bytes = Paths.utf8Length(path);
         if (bytes > TreeOp.MAX_PATH_BYTES || !Paths.isWalkable(path)) {
-            return new Result.LimitExceeded(Limit.KEY_BYTES, position, TreeOp.MAX_PATH_BYTES, bytes);
+            return new Result.LimitExceeded(LimitKind.KEY_BYTES, position, TreeOp.MAX_PATH_BYTES, bytes);
         }
         NodeChange.Created created = new NodeChange.Created(
                 path, Znode.data(create.value()), create.mode().kind(), create.ttlMillis(), true, create.access());

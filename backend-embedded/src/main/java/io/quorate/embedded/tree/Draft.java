@@ -125,11 +125,11 @@ final class Draft {
 
     private @Nullable Result checkRoom(int position, PendingNode parent, int size) {
         if (parent.children >= limits.children()) {
-            return new Result.LimitExceeded(Limit.CHILDREN, position, limits.children(), parent.children + 1L);
+            return new Result.LimitExceeded(LimitKind.CHILDREN, position, limits.children(), parent.children + 1L);
         }
         long count = pending.nodeCount + 1;
         if (count > limits.nodes()) {
-            return new Result.LimitExceeded(Limit.NODES, position, limits.nodes(), count);
+            return new Result.LimitExceeded(LimitKind.NODES, position, limits.nodes(), count);
         }
         return checkBytes(position, size);
     }
@@ -137,20 +137,20 @@ final class Draft {
     private @Nullable Result checkBytes(int position, int more) {
         long bytes = pending.totalBytes + more;
         return more > 0 && bytes > limits.totalBytes()
-                ? new Result.LimitExceeded(Limit.TOTAL_BYTES, position, limits.totalBytes(), bytes)
+                ? new Result.LimitExceeded(LimitKind.TOTAL_BYTES, position, limits.totalBytes(), bytes)
                 : null;
     }
 
     private @Nullable Result gain(int position, String path, PendingSession owner) {
         int count = owner.ephemerals + ephemeralDelta + 1;
         if (count > limits.ephemerals()) {
-            return new Result.LimitExceeded(Limit.EPHEMERALS, position, limits.ephemerals(), count);
+            return new Result.LimitExceeded(LimitKind.EPHEMERALS, position, limits.ephemerals(), count);
         }
         int pathBytes = Paths.utf8Length(path);
         long bytes = owner.ephemeralPathBytes + ephemeralByteDelta + pathBytes;
         // The transaction that closes the session names all these paths, and its size is limited.
         if (bytes > limits.ephemeralPathBytes()) {
-            return new Result.LimitExceeded(Limit.EPHEMERAL_PATH_BYTES, position, limits.ephemeralPathBytes(), bytes);
+            return new Result.LimitExceeded(LimitKind.EPHEMERAL_PATH_BYTES, position, limits.ephemeralPathBytes(), bytes);
         }
         ephemeralDelta++;
         ephemeralByteDelta += pathBytes;
@@ -247,6 +247,6 @@ final class Draft {
     private @Nullable Result checkData(int position, byte @Nullable [] data) {
         return data == null || data.length <= maxDataBytes
                 ? null
-                : new Result.LimitExceeded(Limit.DATA_BYTES, position, maxDataBytes, data.length);
+                : new Result.LimitExceeded(LimitKind.DATA_BYTES, position, maxDataBytes, data.length);
     }
 }

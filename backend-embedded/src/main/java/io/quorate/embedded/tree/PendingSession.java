@@ -12,7 +12,7 @@ final class PendingSession {
     final Txn.OpenSession opening;
 
     /** The answers of the last operations, which the applied state does not have yet. */
-    final ArrayDeque<Verdict.Answer> answers = new ArrayDeque<>(2);
+    final ArrayDeque<ValidationResult.Answer> answers = new ArrayDeque<>(2);
 
     /** Paths of the ephemeral nodes that pending proposals create and do not delete. */
     final Set<String> created = new LinkedHashSet<>();
@@ -46,7 +46,7 @@ final class PendingSession {
     void record(long proposal, long operation, long newAcknowledged, Result result) {
         lastOperation = operation;
         acknowledged = newAcknowledged;
-        answers.addLast(new Verdict.Answer(proposal, result));
+        answers.addLast(new ValidationResult.Answer(proposal, result));
     }
 
     /** Forgets the answers that the applied state has. */
@@ -57,7 +57,7 @@ final class PendingSession {
     }
 
     /** Returns the answer of a pending operation, or empty if it is not pending. */
-    Optional<Verdict.Answer> answer(long operation) {
+    Optional<ValidationResult.Answer> answer(long operation) {
         long applied = lastOperation - answers.size();
         return operation <= applied
                 ? Optional.empty()

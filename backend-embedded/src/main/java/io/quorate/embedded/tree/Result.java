@@ -96,7 +96,7 @@ public sealed interface Result {
      * @param bound the largest allowed amount
      * @param actual the amount that the request needed
      */
-    record LimitExceeded(Limit limit, int position, long bound, long actual) implements Result {}
+    record LimitExceeded(LimitKind limit, int position, long bound, long actual) implements Result {}
 
     /** The session does not exist any more. The request changed nothing. */
     record SessionGone() implements Result {}

@@ -54,10 +54,10 @@ final class SessionRecord {
     }
 
     /** Returns the answer of an operation, or empty if the operation is unknown or acknowledged. */
-    Optional<Verdict.Answer> answer(long operation) {
+    Optional<ValidationResult.Answer> answer(long operation) {
         return operation <= acknowledged || operation > lastOperation
                 ? Optional.empty()
-                : Optional.of(new Verdict.Answer(index(operation), result(operation)));
+                : Optional.of(new ValidationResult.Answer(index(operation), result(operation)));
     }
 
     /** Returns the index of an operation that is not acknowledged. */

@@ -194,7 +194,7 @@ public final class StateMachine {
     }
 
     /** Returns the stored answer of an applied operation, or empty if the operation is unknown or acknowledged. */
-    public Optional<Verdict.Answer> answer(long session, long operation) {
+    public Optional<ValidationResult.Answer> answer(long session, long operation) {
         return Optional.ofNullable(sessions.find(session)).flatMap(record -> record.answer(operation));
     }
 

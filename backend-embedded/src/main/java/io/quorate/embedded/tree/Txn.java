@@ -8,7 +8,7 @@ import java.util.List;
  * <p>The leader has validated it, so applying it cannot fail. It contains the wall time, the names, the order of
  * deletions and the result. Its index is its position in the log. Arrays and lists are shared, so do not modify them.
  */
-public sealed interface Txn extends Verdict {
+public sealed interface Txn extends ValidationResult {
 
     /** Returns the changes of nodes, in order. */
     default List<NodeChange> changes() {

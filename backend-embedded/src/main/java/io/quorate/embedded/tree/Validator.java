@@ -74,13 +74,13 @@ public final class Validator {
      * @param nowMillis the wall clock, for creation times and times to live
      * @throws IllegalArgumentException if the index has been proposed or applied
      */
-    public Verdict validate(Request request, long index, long nowMillis) {
+    public ValidationResult validate(Request request, long index, long nowMillis) {
         if (index <= lastIndex || index <= state.appliedIndex()) {
             throw new IllegalArgumentException("index " + index + " was used before: " + lastIndex
                     + " was the last proposal, " + state.appliedIndex() + " is applied");
         }
         pending.forgetUpTo(state.appliedIndex());
-        Verdict verdict = judge(request, index, nowMillis);
+        ValidationResult verdict = judge(request, index, nowMillis);
         if (verdict instanceof Txn) {
             lastIndex = index;
         }
@@ -96,7 +96,7 @@ public final class Validator {
         }
     }
 
-    private Verdict judge(Request request, long index, long nowMillis) {
+    private ValidationResult judge(Request request, long index, long nowMillis) {
         if (!(request instanceof Request.OfSession ofSession)) {
             return request instanceof Request.OpenSession open
                     ? judgeOpenSession(open, index, nowMillis)
@@ -104,7 +104,7 @@ public final class Validator {
         }
         PendingSession session = pending.session(ofSession.session());
         if (session == null || session.closedAt != 0) {
-            return new Verdict.Answer(session == null ? 0 : session.closedAt, new Result.SessionGone());
+            return new ValidationResult.Answer(session == null ? 0 : session.closedAt, new Result.SessionGone());
         }
         if (request instanceof Request.Operation operation) {
             return judgeOperation(operation, session, index, nowMillis);
@@ -116,16 +116,16 @@ public final class Validator {
 
     // ---- sessions
 
-    private Verdict judgeOpenSession(Request.OpenSession open, long index, long nowMillis) {
+    private ValidationResult judgeOpenSession(Request.OpenSession open, long index, long nowMillis) {
         ByteBuffer password = ByteBuffer.wrap(open.password());
         Long opened = sessions.get(password);
         if (opened != null) {
-            return new Verdict.Answer(opened, Result.Done.INSTANCE);
+            return new ValidationResult.Answer(opened, Result.Done.INSTANCE);
         }
         int count = pending.sessionCount + 1;
         int most = reserve.sessionsFor(open.ownerName(), limits.sessions());
         if (count > most) {
-            return refused(new Result.LimitExceeded(Limit.SESSIONS, 0, most, count));
+            return refused(new Result.LimitExceeded(LimitKind.SESSIONS, 0, most, count));
         }
         Txn.OpenSession opening =
                 new Txn.OpenSession(open.password(), open.timeoutMillis(), open.ownerName(), nowMillis);
@@ -136,7 +136,7 @@ public final class Validator {
         return opening;
     }
 
-    private Verdict judgeCloseSession(Request.CloseSession close, PendingSession session, long index, long nowMillis) {
+    private ValidationResult judgeCloseSession(Request.CloseSession close, PendingSession session, long index, long nowMillis) {
         Draft draft = new Draft(pending, limits, index, session);
         for (String path : ownedBy(session)) {
             require(draft.delete(0, path, Op.ANY_REVISION));
@@ -170,7 +170,7 @@ public final class Validator {
 
     // ---- operations of a session
 
-    private Verdict judgeOperation(Request.Operation request, PendingSession session, long index, long nowMillis) {
+    private ValidationResult judgeOperation(Request.Operation request, PendingSession session, long index, long nowMillis) {
         long operation = request.operation();
         if (operation <= session.lastOperation) {
             return answerRetry(session, operation);
@@ -181,12 +181,12 @@ public final class Validator {
         }
         long acknowledged = Math.max(session.acknowledged, Math.min(request.acknowledged(), session.lastOperation));
         if (next - acknowledged > limits.results()) {
-            return refused(new Result.LimitExceeded(Limit.RESULTS, 0, limits.results(), next - acknowledged));
+            return refused(new Result.LimitExceeded(LimitKind.RESULTS, 0, limits.results(), next - acknowledged));
         }
         return propose(request, session, acknowledged, index, nowMillis);
     }
 
-    private Verdict answerRetry(PendingSession session, long operation) {
+    private ValidationResult answerRetry(PendingSession session, long operation) {
         if (operation <= session.acknowledged) {
             return refused(new Result.Forgotten());
         }
@@ -195,7 +195,7 @@ public final class Validator {
                 .orElseThrow();
     }
 
-    private Verdict propose(
+    private ValidationResult propose(
             Request.Operation request, PendingSession session, long acknowledged, long index, long nowMillis) {
         long operation = request.operation();
         Draft draft = new Draft(pending, limits, index, session);
@@ -203,7 +203,7 @@ public final class Validator {
         Txn.Write write = new Txn.Write(session.id, operation, acknowledged, nowMillis, draft.changes, result);
         int size = isSuccess(result) && mayExceed(write) ? codec.encode(write).length : 0;
         if (size > limits.txnBytes()) {
-            result = new Result.LimitExceeded(Limit.TXN_BYTES, 0, limits.txnBytes(), size);
+            result = new Result.LimitExceeded(LimitKind.TXN_BYTES, 0, limits.txnBytes(), size);
         }
         if (!isSuccess(result)) {
             draft.undo();
@@ -231,7 +231,7 @@ public final class Validator {
     private Result draftCommit(Commit commit, Draft draft) {
         int size = commit.guards().size() + commit.ops().size();
         if (size > limits.commitSize()) {
-            return new Result.LimitExceeded(Limit.COMMIT_SIZE, 0, limits.commitSize(), size);
+            return new Result.LimitExceeded(LimitKind.COMMIT_SIZE, 0, limits.commitSize(), size);
         }
         for (int i = 0; i < commit.guards().size(); i++) {
             if (!holds(commit.guards().get(i))) {
@@ -271,13 +271,13 @@ public final class Validator {
     private Result draftEnqueue(Request.Enqueue enqueue, Draft draft) {
         int tickets = enqueue.queues().size();
         if (tickets > limits.commitSize()) {
-            return new Result.LimitExceeded(Limit.COMMIT_SIZE, 0, limits.commitSize(), tickets);
+            return new Result.LimitExceeded(LimitKind.COMMIT_SIZE, 0, limits.commitSize(), tickets);
         }
         byte[] data = Znode.data(enqueue.value());
         long bytes = data == null ? 0 : (long) data.length * tickets;
         if (bytes > limits.txnBytes()) {
             // Check this before encoding a copy of the value for each ticket.
-            return new Result.LimitExceeded(Limit.TXN_BYTES, 0, limits.txnBytes(), bytes);
+            return new Result.LimitExceeded(LimitKind.TXN_BYTES, 0, limits.txnBytes(), bytes);
         }
         List<String> paths = new ArrayList<>(tickets);
         for (int i = 0; i < tickets; i++) {
@@ -299,14 +299,14 @@ public final class Validator {
     private static @Nullable Result checkPath(int position, String path) {
         int bytes = Paths.utf8Length(path);
         if (bytes > Key.MAX_BYTES) {
-            return new Result.LimitExceeded(Limit.KEY_BYTES, position, Key.MAX_BYTES, bytes);
+            return new Result.LimitExceeded(LimitKind.KEY_BYTES, position, Key.MAX_BYTES, bytes);
         }
         int segment = Paths.utf8Length(Paths.name(path));
         if (segment > Key.MAX_SEGMENT_BYTES) {
-            return new Result.LimitExceeded(Limit.SEGMENT_BYTES, position, Key.MAX_SEGMENT_BYTES, segment);
+            return new Result.LimitExceeded(LimitKind.SEGMENT_BYTES, position, Key.MAX_SEGMENT_BYTES, segment);
         }
         int depth = Paths.depth(path);
-        return depth > Key.MAX_DEPTH ? new Result.LimitExceeded(Limit.KEY_DEPTH, position, Key.MAX_DEPTH, depth) : null;
+        return depth > Key.MAX_DEPTH ? new Result.LimitExceeded(LimitKind.KEY_DEPTH, position, Key.MAX_DEPTH, depth) : null;
     }
 
     private Result draftDequeue(Request.Dequeue dequeue, Draft draft) {
@@ -321,10 +321,10 @@ public final class Validator {
 
     // ---- batches of sessions that do not number them
 
-    private Verdict judgeUnnumbered(Request.Unnumbered request, PendingSession session, long index, long nowMillis) {
+    private ValidationResult judgeUnnumbered(Request.Unnumbered request, PendingSession session, long index, long nowMillis) {
         if (request instanceof Request.Claim claim) {
             connections.put(session.id, claim.connection());
-            return new Verdict.Answer(state.appliedIndex(), Result.Done.INSTANCE);
+            return new ValidationResult.Answer(state.appliedIndex(), Result.Done.INSTANCE);
         }
         Long heard = connections.putIfAbsent(session.id, request.connection());
         if (heard != null && heard != request.connection()) {
@@ -337,7 +337,7 @@ public final class Validator {
      * A batch that changes nothing needs no transaction. Its answer is true once all proposals are applied on which it
      * was judged.
      */
-    private Verdict judgeBatch(Request.Batch batch, PendingSession session, long index, long nowMillis) {
+    private ValidationResult judgeBatch(Request.Batch batch, PendingSession session, long index, long nowMillis) {
         Draft draft = new Draft(pending, portLimits, index, session);
         // Other servers may have admitted the clients to larger values than this ensemble's own.
         draft.maxDataBytes = TreeLimits.HARD_DATA_BYTES;
@@ -348,13 +348,13 @@ public final class Validator {
                 new Txn.Write(session.id, operation, operation - 1, nowMillis, draft.changes, Result.Done.INSTANCE);
         int size = failure == null && mayExceed(write) ? codec.encode(write).length : 0;
         if (size > limits.txnBytes()) {
-            failure = new Result.LimitExceeded(Limit.TXN_BYTES, 0, limits.txnBytes(), size);
+            failure = new Result.LimitExceeded(LimitKind.TXN_BYTES, 0, limits.txnBytes(), size);
         }
         if (failure != null) {
             draft.undo();
         }
         if (draft.changes.isEmpty()) {
-            return new Verdict.Answer(lastIndex, failure == null ? Result.Done.INSTANCE : failure);
+            return new ValidationResult.Answer(lastIndex, failure == null ? Result.Done.INSTANCE : failure);
         }
         session.record(index, operation, operation - 1, Result.Done.INSTANCE);
         pending.add(draft);
@@ -371,7 +371,7 @@ public final class Validator {
         unusedBeforeMillis = millis;
     }
 
-    private Verdict judgeReap(Request.Reap reap, long index, long nowMillis) {
+    private ValidationResult judgeReap(Request.Reap reap, long index, long nowMillis) {
         Draft draft = new Draft(pending, limits, index, null);
         long bytes = 0;
         for (String path : reap.paths()) {
@@ -385,7 +385,7 @@ public final class Validator {
             }
         }
         if (draft.changes.isEmpty()) {
-            return new Verdict.Nothing();
+            return new ValidationResult.Nothing();
         }
         pending.add(draft);
         return new Txn.Reap(nowMillis, draft.changes);
@@ -416,8 +416,8 @@ public final class Validator {
                 || (node.kind == NodeKind.TTL && node.childCount() == 0 && StateMachine.hasOutlived(node, nowMillis));
     }
 
-    private static Verdict refused(Result result) {
-        return new Verdict.Answer(0, result);
+    private static ValidationResult refused(Result result) {
+        return new ValidationResult.Answer(0, result);
     }
 
     private static boolean isSuccess(Result result) {

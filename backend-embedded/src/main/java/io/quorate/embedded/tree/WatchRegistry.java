@@ -20,7 +20,7 @@ public final class WatchRegistry {
 
     /** The watches with the same path and scope. */
     private static final class Group {
-        final Set<Watcher> watchers = new LinkedHashSet<>();
+        final Set<RegisteredWatch> watchers = new LinkedHashSet<>();
 
         /** Their changes in the current transaction. */
         final List<NodeChange> changes = new ArrayList<>();
@@ -29,7 +29,7 @@ public final class WatchRegistry {
     private final Map<String, Group> entries = new HashMap<>();
     private final Map<String, Group> subtrees = new HashMap<>();
     private final Map<String, Group> queues = new HashMap<>();
-    private final Map<Long, Set<Watcher>> sessions = new HashMap<>();
+    private final Map<Long, Set<RegisteredWatch>> sessions = new HashMap<>();
     private final List<Group> concerned = new ArrayList<>();
     private int size;
 
@@ -39,7 +39,7 @@ public final class WatchRegistry {
     }
 
     /** Adds a watch, which receives each transaction that is {@linkplain #dispatch dispatched} afterwards. */
-    public void add(Watcher watcher) {
+    public void add(RegisteredWatch watcher) {
         sessions.computeIfAbsent(watcher.session(), id -> new LinkedHashSet<>()).add(watcher);
         groups(watcher.scope())
                 .computeIfAbsent(watcher.key().toString(), path -> new Group())
@@ -49,7 +49,7 @@ public final class WatchRegistry {
     }
 
     /** Removes a watch, if it is registered. */
-    public void remove(Watcher watcher) {
+    public void remove(RegisteredWatch watcher) {
         sessions.computeIfPresent(watcher.session(), (session, own) -> {
             if (own.remove(watcher)) {
                 detach(watcher);
@@ -60,13 +60,13 @@ public final class WatchRegistry {
 
     /** Removes all watches of a session. */
     public void removeSession(long session) {
-        Set<Watcher> own = sessions.remove(session);
+        Set<RegisteredWatch> own = sessions.remove(session);
         if (own != null) {
             own.forEach(this::detach);
         }
     }
 
-    private void detach(Watcher watcher) {
+    private void detach(RegisteredWatch watcher) {
         size--;
         groups(watcher.scope()).computeIfPresent(watcher.key().toString(), (path, group) -> {
             group.watchers.remove(watcher);
@@ -88,7 +88,7 @@ public final class WatchRegistry {
         for (Group group : concerned) {
             List<NodeChange> batch = List.copyOf(group.changes);
             group.changes.clear();
-            for (Watcher watcher : group.watchers) {
+            for (RegisteredWatch watcher : group.watchers) {
                 watcher.listener().accept(batch, index);
             }
         }

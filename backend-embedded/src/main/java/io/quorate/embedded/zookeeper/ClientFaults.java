@@ -53,7 +53,7 @@ final class ClientFaults {
     }
 
     /** Lets a client's requests arrive, now or after the delay of its session. */
-    void receive(Client client, List<ByteBuffer> frames, ServedEnsemble ensemble) {
+    void receive(ClientConnection client, List<ByteBuffer> frames, ServedEnsemble ensemble) {
         Delay delay = delays.isEmpty() ? null : delays.get(client.session());
         if (delay == null) {
             client.receive(frames);

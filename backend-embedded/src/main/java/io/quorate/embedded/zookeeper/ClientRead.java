@@ -20,9 +20,9 @@ final class ClientRead {
     /** The assumed size of the name of a child. */
     private static final int NAME_BYTES = 64;
 
-    private final Client client;
+    private final ClientConnection client;
     private final Identities identities;
-    private final Watches watches;
+    private final PortWatches watches;
     private final Nodes nodes;
 
     /**
@@ -30,7 +30,7 @@ final class ClientRead {
      *
      * @param identities what the client had proven to be when it sent the request
      */
-    ClientRead(Client client, Identities identities, Watches watches, Nodes nodes) {
+    ClientRead(ClientConnection client, Identities identities, PortWatches watches, Nodes nodes) {
         this.client = client;
         this.identities = identities;
         this.watches = watches;

@@ -46,7 +46,7 @@ final class ClientSocket {
     private final @Nullable TlsChannel tls;
 
     // Confined to the port's thread.
-    private final FrameReader frames;
+    private final ClientFrameReader frames;
 
     // Guarded by this object.
     private long unreadBytes;
@@ -76,7 +76,7 @@ final class ClientSocket {
             @Nullable SSLEngine engine)
             throws IOException {
         this.ensemble = ensemble;
-        this.frames = new FrameReader(settings.maxRequestBytes());
+        this.frames = new ClientFrameReader(settings.maxRequestBytes());
         this.channel = channel;
         this.key = key;
         InetSocketAddress remote = (InetSocketAddress) channel.getRemoteAddress();
@@ -137,7 +137,7 @@ final class ClientSocket {
         List<ByteBuffer> complete = frames.read(bytes.flip());
         long arrived = 0;
         for (ByteBuffer frame : complete) {
-            arrived += FrameReader.heapBytes(frame);
+            arrived += ClientFrameReader.heapBytes(frame);
         }
         account.transit(arrived + frames.heapBytes() - before);
         addUnread(arrived);
@@ -158,8 +158,8 @@ final class ClientSocket {
 
     /** Releases a frame that {@link #read} has returned. */
     void taken(ByteBuffer frame) {
-        account.transit(-FrameReader.heapBytes(frame));
-        addUnread(-FrameReader.heapBytes(frame));
+        account.transit(-ClientFrameReader.heapBytes(frame));
+        addUnread(-ClientFrameReader.heapBytes(frame));
     }
 
     private void evict() {

@@ -31,26 +31,26 @@ final class EventWork {
             MAX_EVENTS, "watch events at a time", "use fewer persistent watches on nodes that change often");
 
     private final LongSupplier roundNanos;
-    private Map<Client, Long> byClient = new HashMap<>();
+    private Map<ClientConnection, Long> byClient = new HashMap<>();
     private long round;
 
     /** The work of this round without that of the connections that {@link #closeHeaviest} has closed. */
     private long total;
 
     private long spent;
-    private final List<Client> beyondShare = new ArrayList<>();
+    private final List<ClientConnection> beyondShare = new ArrayList<>();
 
     EventWork(LongSupplier roundNanos) {
         this.roundNanos = roundNanos;
     }
 
     /** Counts a watch that a change visits. Closes no connection, so the caller may iterate over watches. */
-    void countVisit(Client client, String path) {
+    void countVisit(ClientConnection client, String path) {
         count(client, 1 + path.length() / BYTES_PER_EVENT);
     }
 
     /** Counts the check whether a client may read a node. */
-    void countCheck(Client client, AccessList access) {
+    void countCheck(ClientConnection client, AccessList access) {
         long checked =
                 (long) access.sizeInBytes() * (1 + client.identities().all().size() / 4);
         if (checked >= BYTES_PER_EVENT) {
@@ -58,7 +58,7 @@ final class EventWork {
         }
     }
 
-    private void count(Client client, long events) {
+    private void count(ClientConnection client, long events) {
         if (round != roundNanos.getAsLong()) {
             round = roundNanos.getAsLong();
             byClient = new HashMap<>();
@@ -83,8 +83,8 @@ final class EventWork {
     }
 
     private void closeHeaviest() {
-        for (Client worst :
-                Heaviest.first(byClient.keySet(), Client::address, each -> byClient.getOrDefault(each, 0L))) {
+        for (ClientConnection worst :
+                ConsumerRanking.first(byClient.keySet(), ClientConnection::address, each -> byClient.getOrDefault(each, 0L))) {
             if (total <= MAX_EVENTS / 8) {
                 return;
             }

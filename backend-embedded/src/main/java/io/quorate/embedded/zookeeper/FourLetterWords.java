@@ -1,7 +1,7 @@
 package io.quorate.embedded.zookeeper;
 
 import io.quorate.embedded.log.FileSizes;
-import io.quorate.embedded.member.DiskFigures;
+import io.quorate.embedded.member.DiskMetrics;
 import io.quorate.embedded.member.Member;
 import io.quorate.embedded.tree.SessionView;
 import io.quorate.embedded.zab.RoleName;
@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  *
  * @param caller the connection that sent the word; only its address and its certificate identify it
  */
-record FourLetterWords(MemberClients clients, Client caller) {
+record FourLetterWords(MemberClients clients, ClientConnection caller) {
 
     /** Names the ZooKeeper release whose behavior the port has. Clients match the whole line, including a date. */
     private static final String VERSION = "3.9.7-quorate, built on 01/01/2026 00:00 GMT";
@@ -90,7 +90,7 @@ record FourLetterWords(MemberClients clients, Client caller) {
 
     /** A member without a disk has no files. */
     private static String fileSizes(Member member) {
-        FileSizes sizes = member.diskFigures().map(DiskFigures::files).orElse(FileSizes.NONE);
+        FileSizes sizes = member.diskFigures().map(DiskMetrics::files).orElse(FileSizes.NONE);
         return "datadir_size: " + sizes.otherBytes() + "\nlogdir_size: " + sizes.logBytes() + "\n";
     }
 
@@ -107,7 +107,7 @@ record FourLetterWords(MemberClients clients, Client caller) {
         StringBuilder owned = new StringBuilder("ephemeral nodes dump:\n");
         long examined = 0;
         for (SessionView session : member.state().sessions()) {
-            if (Client.owns(session)) {
+            if (ClientConnection.owns(session)) {
                 String id = "0x" + Long.toHexString(session.id());
                 sessions.append(id).append('\t').append(session.timeoutMillis()).append("ms\n");
                 if (examined < MAX_DUMP) {
@@ -152,7 +152,7 @@ record FourLetterWords(MemberClients clients, Client caller) {
     }
 
     private String watches() {
-        Watches watches = clients.watches();
+        PortWatches watches = clients.watches();
         return watches.clients() + " connections watching " + watches.paths() + " paths\nTotal watches:"
                 + watches.size() + "\n";
     }
@@ -163,8 +163,8 @@ record FourLetterWords(MemberClients clients, Client caller) {
         Map<String, Object> lines = new LinkedHashMap<>();
         lines.put("clientPort", secured ? -1 : clients.address().getPort());
         lines.put("secureClientPort", secured ? clients.address().getPort() : -1);
-        lines.put("minSessionTimeout", Client.MIN_TIMEOUT_MILLIS);
-        lines.put("maxSessionTimeout", Client.MAX_TIMEOUT_MILLIS);
+        lines.put("minSessionTimeout", ClientConnection.MIN_TIMEOUT_MILLIS);
+        lines.put("maxSessionTimeout", ClientConnection.MAX_TIMEOUT_MILLIS);
         lines.put("maxRequestBytes", clients.settings().maxRequestBytes());
         lines.put("serverId", clients.id());
         return text(lines, "=");

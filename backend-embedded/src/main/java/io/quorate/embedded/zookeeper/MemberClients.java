@@ -24,7 +24,7 @@ final class MemberClients implements Serving.Observer {
 
     private static final Logger log = EscapingLogger.of(MemberClients.class);
 
-    private record Waiting(long index, Client client, Runnable task) {}
+    private record Waiting(long index, ClientConnection client, Runnable task) {}
 
     private final ServedEnsemble ensemble;
     private final PortSettings settings;
@@ -33,13 +33,13 @@ final class MemberClients implements Serving.Observer {
     private final ClientFaults faults;
     private final PortResources resources;
     private final WriteWindow window;
-    private final Watches watches;
+    private final PortWatches watches;
     private final RecordOutput scratch;
-    private final Set<Client> clients = new LinkedHashSet<>();
-    private final Newcomers<Client> newcomers;
+    private final Set<ClientConnection> clients = new LinkedHashSet<>();
+    private final PendingConnections<ClientConnection> newcomers;
     private boolean sweeping;
     /** Other threads may read this. */
-    private final Map<Long, Client> bySession = new ConcurrentHashMap<>();
+    private final Map<Long, ClientConnection> bySession = new ConcurrentHashMap<>();
 
     private final PriorityQueue<Waiting> waiting = new PriorityQueue<>(Comparator.comparingLong(Waiting::index));
     private List<NodeChange> lastChanges = List.of();
@@ -53,17 +53,17 @@ final class MemberClients implements Serving.Observer {
             int id,
             InetSocketAddress address,
             ClientFaults faults,
-            Newcomers.Limits limits) {
+            PendingConnections.Limits limits) {
         this.ensemble = ensemble;
         this.settings = settings;
         this.resources = resources;
         this.window = new WriteWindow(resources.scheduler());
-        this.watches = new Watches(new EventWork(ensemble::roundNanos));
+        this.watches = new PortWatches(new EventWork(ensemble::roundNanos));
         this.scratch = new RecordOutput(resources.memory().maxReplyBytes());
         this.id = id;
         this.address = address;
         this.faults = faults;
-        this.newcomers = new Newcomers<>(limits, Client::isSilent);
+        this.newcomers = new PendingConnections<>(limits, ClientConnection::isSilent);
     }
 
     ServedEnsemble ensemble() {
@@ -90,7 +90,7 @@ final class MemberClients implements Serving.Observer {
         return faults;
     }
 
-    Watches watches() {
+    PortWatches watches() {
         return watches;
     }
 
@@ -118,7 +118,7 @@ final class MemberClients implements Serving.Observer {
 
     // ---- clients
 
-    void add(Client client) {
+    void add(ClientConnection client) {
         if (!newcomers.admits(client.address())) {
             client.endAt(newcomers.limits().ofFailures());
             return;
@@ -131,14 +131,14 @@ final class MemberClients implements Serving.Observer {
     }
 
     /** Called when a client sends its first request. */
-    void greet(Client client) {
+    void greet(ClientConnection client) {
         newcomers.greet(client);
     }
 
     private void sweepLater() {
         if (!sweeping && !newcomers.isEmpty()) {
             sweeping = true;
-            ensemble.runAfter(Newcomers.SWEEP, this::sweep);
+            ensemble.runAfter(PendingConnections.SWEEP, this::sweep);
         }
     }
 
@@ -151,7 +151,7 @@ final class MemberClients implements Serving.Observer {
     }
 
     /** Hands over what a client has sent, unless a fault delays it. */
-    void receive(Client client, List<ByteBuffer> frames) {
+    void receive(ClientConnection client, List<ByteBuffer> frames) {
         ensemble.whenAwake(id, () -> faults.receive(client, frames, ensemble));
     }
 
@@ -161,8 +161,8 @@ final class MemberClients implements Serving.Observer {
     }
 
     /** Lets a client have the events of its session. A connection that the session had before ends. */
-    void begin(long session, Client client) {
-        Client before = bySession.put(session, client);
+    void begin(long session, ClientConnection client) {
+        ClientConnection before = bySession.put(session, client);
         if (before != null) {
             before.end();
         }
@@ -176,14 +176,14 @@ final class MemberClients implements Serving.Observer {
         }
     }
 
-    void remove(Client client) {
+    void remove(ClientConnection client) {
         clients.remove(client);
         newcomers.remove(client);
         bySession.remove(client.session(), client);
         watches.removeAll(client);
     }
 
-    List<Client> connections() {
+    List<ClientConnection> connections() {
         return List.copyOf(clients);
     }
 
@@ -192,18 +192,18 @@ final class MemberClients implements Serving.Observer {
         waiting.clear();
         newcomers.clear();
         window.clear();
-        List.copyOf(clients).forEach(Client::end);
+        List.copyOf(clients).forEach(ClientConnection::end);
     }
 
     /** Ends a session if this member leads and a client of a port owns it. */
     void expire(long session) {
         member().filter(member ->
-                        member.state().session(session).filter(Client::owns).isPresent())
+                        member.state().session(session).filter(ClientConnection::owns).isPresent())
                 .ifPresent(member -> member.serving().expire(session));
     }
 
     void cut(long session) {
-        Client client = bySession.get(session);
+        ClientConnection client = bySession.get(session);
         if (client != null) {
             client.end();
         }
@@ -228,7 +228,7 @@ final class MemberClients implements Serving.Observer {
     // ---- what the member does
 
     /** Runs a task of a client as soon as the member has applied an index, unless the client has gone by then. */
-    void whenApplied(long index, Client client, Runnable task) {
+    void whenApplied(long index, ClientConnection client, Runnable task) {
         if (member().map(Member::applied).orElse(0L) >= index) {
             client.run(task);
         } else {
@@ -258,7 +258,7 @@ final class MemberClients implements Serving.Observer {
                 index,
                 lastChanges,
                 member().map(member -> member.state().changedNodes()).orElse(List.of()));
-        Client client = txn instanceof Txn.CloseSession close ? bySession.get(close.session()) : null;
+        ClientConnection client = txn instanceof Txn.CloseSession close ? bySession.get(close.session()) : null;
         if (client != null) {
             client.sessionEnded();
         }

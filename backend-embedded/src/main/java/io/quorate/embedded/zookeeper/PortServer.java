@@ -55,7 +55,7 @@ public final class PortServer implements AutoCloseable {
     private static final byte[] LOOPBACK = {127, 0, 0, 1};
 
     /** A client that is connected to a member, as the selector knows it. */
-    private record Connected(MemberClients member, ClientSocket socket, Client client) {}
+    private record Connected(MemberClients member, ClientSocket socket, ClientConnection client) {}
 
     private final ServedEnsemble ensemble;
     private final PortSettings settings;
@@ -149,8 +149,8 @@ public final class PortServer implements AutoCloseable {
                     bound,
                     faults,
                     tls == null
-                            ? Newcomers.LOOPBACK
-                            : Newcomers.withTls(resources.memory().limit()));
+                            ? PendingConnections.LOOPBACK
+                            : PendingConnections.withTls(resources.memory().limit()));
             SelectionKey unused = channel.register(selector, SelectionKey.OP_ACCEPT, clients);
             members.add(clients);
             addresses.add(bound);
@@ -270,7 +270,7 @@ public final class PortServer implements AutoCloseable {
             SelectionKey key = channel.register(selector, 0);
             ClientSocket socket =
                     new ClientSocket(ensemble, settings, resources, channel, key, tls == null ? null : tls.get());
-            Client client = new Client(clients, socket, random);
+            ClientConnection client = new ClientConnection(clients, socket, random);
             key.attach(new Connected(clients, socket, client));
             ensemble.submit(() -> clients.add(client));
             key.interestOps(SelectionKey.OP_READ);

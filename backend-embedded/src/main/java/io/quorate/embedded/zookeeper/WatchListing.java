@@ -37,8 +37,8 @@ final class WatchListing {
         }
     }
 
-    private void add(String path, Set<Client> clients) {
-        for (Client client : clients) {
+    private void add(String path, Set<ClientConnection> clients) {
+        for (ClientConnection client : clients) {
             cost += path.length() + STEP_COST;
             if (cost > MAX_COST) {
                 return;

@@ -40,17 +40,17 @@ final class WatchTable {
     /** The estimated heap of a watch without its path. */
     private static final int WATCH_BYTES = 320;
 
-    private final Map<String, Map<Client, Integer>> watches = new HashMap<>();
-    private final Map<Client, Set<String>> paths = new HashMap<>();
+    private final Map<String, Map<ClientConnection, Integer>> watches = new HashMap<>();
+    private final Map<ClientConnection, Set<String>> paths = new HashMap<>();
 
     /**
      * The recursive watches again, so that a change does not visit the other watches of the nodes above it. Sorted,
      * because hashing every level of a long path takes much longer than comparing it.
      */
-    private final Map<String, Set<Client>> recursive = new TreeMap<>();
+    private final Map<String, Set<ClientConnection>> recursive = new TreeMap<>();
 
     /** Adds a watch. The client may lose its connection for it, and gets no more watches then. */
-    void add(String path, Client client, Mode mode) {
+    void add(String path, ClientConnection client, Mode mode) {
         if (client.hasEnded()) {
             return;
         }
@@ -68,20 +68,20 @@ final class WatchTable {
         return WATCH_BYTES + 2L * path.length();
     }
 
-    boolean contains(String path, Client client) {
+    boolean contains(String path, ClientConnection client) {
         return modes(path, client) != 0;
     }
 
-    boolean contains(String path, Client client, Mode mode) {
+    boolean contains(String path, ClientConnection client, Mode mode) {
         return (modes(path, client) & mode.bit) != 0;
     }
 
-    private int modes(String path, Client client) {
+    private int modes(String path, ClientConnection client) {
         return watches.getOrDefault(path, Map.of()).getOrDefault(client, 0);
     }
 
     /** Removes the watch of one mode, and returns whether there was one. */
-    boolean remove(String path, Client client, Mode mode) {
+    boolean remove(String path, ClientConnection client, Mode mode) {
         if (!contains(path, client, mode)) {
             return false;
         }
@@ -90,7 +90,7 @@ final class WatchTable {
     }
 
     /** Removes the watches of all modes, and returns whether there were any. */
-    boolean remove(String path, Client client) {
+    boolean remove(String path, ClientConnection client) {
         if (!contains(path, client)) {
             return false;
         }
@@ -99,9 +99,9 @@ final class WatchTable {
     }
 
     /** Leaves a client, which has a watch on the path, some modes or none. */
-    private void keep(String path, Client client, int modes) {
-        Map<Client, Integer> here = watches.getOrDefault(path, Map.of());
-        Set<Client> below = (modes & Mode.RECURSIVE.bit) == 0 ? recursive.get(path) : null;
+    private void keep(String path, ClientConnection client, int modes) {
+        Map<ClientConnection, Integer> here = watches.getOrDefault(path, Map.of());
+        Set<ClientConnection> below = (modes & Mode.RECURSIVE.bit) == 0 ? recursive.get(path) : null;
         if (below != null && below.remove(client) && below.isEmpty()) {
             recursive.remove(path);
         }
@@ -121,7 +121,7 @@ final class WatchTable {
     }
 
     /** Removes all watches of a client. */
-    void removeAll(Client client) {
+    void removeAll(ClientConnection client) {
         List.copyOf(paths.getOrDefault(client, Set.of())).forEach(path -> keep(path, client, 0));
     }
 
@@ -129,11 +129,11 @@ final class WatchTable {
         return Collections.unmodifiableSet(watches.keySet());
     }
 
-    Set<Client> clients(String path) {
+    Set<ClientConnection> clients(String path) {
         return Collections.unmodifiableSet(watches.getOrDefault(path, Map.of()).keySet());
     }
 
-    Set<Client> clients() {
+    Set<ClientConnection> clients() {
         return Collections.unmodifiableSet(paths.keySet());
     }
 
@@ -151,21 +151,21 @@ final class WatchTable {
      *
      * @param visited gets the client of each watch that the search visits; must not change the table
      */
-    Set<Client> fire(String path, Consumer<Client> visited) {
+    Set<ClientConnection> fire(String path, Consumer<ClientConnection> visited) {
         return fire(path, visited, client -> true);
     }
 
     /** Does the same for some clients only. The others keep their watches on the path. */
-    Set<Client> fire(String path, Consumer<Client> visited, Predicate<Client> included) {
-        Set<Client> concerned = new LinkedHashSet<>(clients(path));
+    Set<ClientConnection> fire(String path, Consumer<ClientConnection> visited, Predicate<ClientConnection> included) {
+        Set<ClientConnection> concerned = new LinkedHashSet<>(clients(path));
         concerned.forEach(visited);
         concerned.removeIf(included.negate());
-        for (Client client : concerned) {
+        for (ClientConnection client : concerned) {
             keep(path, client, modes(path, client) & ~Mode.ONCE.bit);
         }
         int slash = !recursive.isEmpty() && path.length() > 1 ? path.lastIndexOf('/') : -1;
         for (; slash >= 0; slash = path.lastIndexOf('/', slash - 1)) {
-            Set<Client> above = recursive.getOrDefault(slash == 0 ? "/" : path.substring(0, slash), Set.of());
+            Set<ClientConnection> above = recursive.getOrDefault(slash == 0 ? "/" : path.substring(0, slash), Set.of());
             above.forEach(visited);
             concerned.addAll(above);
         }

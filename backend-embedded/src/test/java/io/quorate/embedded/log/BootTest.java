@@ -96,7 +96,7 @@ class BootTest {
                 .hasMessageContaining("quorate-log salvage");
         new Salvage(disk, Given.SMALL).run(() -> 300);
         MemberStorage salvaged = MemberStorage.open(disk, Given.singleMember());
-        assertThat(salvaged.meta().standing()).isEqualTo(Standing.SALVAGED);
+        assertThat(salvaged.meta().standing()).isEqualTo(VotingStatus.SALVAGED);
         assertThat(salvaged.log().durable().index()).isEqualTo(3);
     }
 
@@ -165,7 +165,7 @@ class BootTest {
     @Test
     void aChangedByteInTheLastRecordIsDamage() throws IOException {
         written(3, 100);
-        int offset = Sectors.SIZE + 2 * RecordCodec.sizeOf(100) + 60;
+        int offset = Sectors.SIZE + 2 * LogRecordCodec.sizeOf(100) + 60;
         disk.flip(Names.segment(1), offset, 4);
         assertDamage(Names.segment(1), 3);
     }
@@ -304,7 +304,7 @@ class BootTest {
         disk.flip(Names.snapshot(10), 600, 1);
         MemberStorage recovered = Given.open(disk.afterProcessDeath());
         assertThat(recovered.report().outcome()).isEqualTo(Outcome.REPAIRED);
-        assertThat(recovered.newestSnapshot()).map(Snapshot::lastIndex).contains(5L);
+        assertThat(recovered.newestSnapshot()).map(SnapshotInfo::lastIndex).contains(5L);
         assertThat(recovered.log().durable().index()).isEqualTo(10);
     }
 
@@ -444,7 +444,7 @@ class BootTest {
                 SimulatedDisk after = damaged.afterPowerCut(seed);
                 try {
                     MemberStorage single = MemberStorage.open(after, Given.singleMember());
-                    assertThat(single.newestSnapshot()).map(Snapshot::lastIndex).contains(20L);
+                    assertThat(single.newestSnapshot()).map(SnapshotInfo::lastIndex).contains(20L);
                     assertThat(single.log().durable().index()).isEqualTo(40);
                     assertThat(single.meta().identity().incarnation()).isEqualTo(300);
                     salvaged++;

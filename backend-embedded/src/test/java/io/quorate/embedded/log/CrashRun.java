@@ -37,22 +37,22 @@ final class CrashRun {
 
     private long acknowledged;
     private long acceptedEpoch;
-    private @Nullable Snapshot snapshot;
+    private @Nullable SnapshotInfo snapshot;
 
     /** The change in progress, which may be complete or undone after a power failure. */
     private long truncatingTo = -1;
 
     private long acceptingEpoch = -1;
-    private @Nullable Snapshot publishing;
-    private @Nullable Snapshot installing;
+    private @Nullable SnapshotInfo publishing;
+    private @Nullable SnapshotInfo installing;
     private List<LogRecord> installingHistory = List.of();
 
     /** Unfinished snapshots: one of the member's own state, and one from a leader with its history. */
-    private @Nullable SnapshotWriter taking;
+    private @Nullable SnapshotFileWriter taking;
 
     private String lastSegment = "";
 
-    private @Nullable SnapshotWriter receiving;
+    private @Nullable SnapshotFileWriter receiving;
     private List<LogRecord> receivedHistory = List.of();
     private boolean full;
     final List<String> trace = new ArrayList<>();
@@ -325,7 +325,7 @@ final class CrashRun {
             taking = half(() -> storage().beginSnapshot(Given.snapshotAt(storage(), index)));
             lastSegment = lastSegment();
         } else if (taking != null) {
-            SnapshotWriter writer = taking;
+            SnapshotFileWriter writer = taking;
             taking = null;
             if (finish(writer)) {
                 publish(writer);
@@ -333,8 +333,8 @@ final class CrashRun {
         }
     }
 
-    private void publish(SnapshotWriter writer) {
-        Snapshot taken = writer.snapshot();
+    private void publish(SnapshotFileWriter writer) {
+        SnapshotInfo taken = writer.snapshot();
         int index = (int) taken.lastIndex();
         boolean fits = index > newestIndex()
                 && index <= storage().log().durable().index()
@@ -358,7 +358,7 @@ final class CrashRun {
     }
 
     private long newestIndex() {
-        Snapshot newest = snapshot;
+        SnapshotInfo newest = snapshot;
         return newest == null ? 0 : newest.lastIndex();
     }
 
@@ -367,9 +367,9 @@ final class CrashRun {
     }
 
     /** Begins a snapshot and writes a part of it. Returns {@code null} if there is no space. */
-    private @Nullable SnapshotWriter half(Supplier<SnapshotWriter> begun) throws IOException {
+    private @Nullable SnapshotFileWriter half(Supplier<SnapshotFileWriter> begun) throws IOException {
         try {
-            SnapshotWriter writer = begun.get();
+            SnapshotFileWriter writer = begun.get();
             byte[] state = Given.stateAt(writer.snapshot().lastIndex());
             writer.write(state, 0, state.length / 2);
             return writer;
@@ -380,7 +380,7 @@ final class CrashRun {
     }
 
     /** Writes the rest of a snapshot. Returns {@code false} if there is no space. */
-    private boolean finish(SnapshotWriter writer) throws IOException {
+    private boolean finish(SnapshotFileWriter writer) throws IOException {
         byte[] state = Given.stateAt(writer.snapshot().lastIndex());
         try {
             writer.write(state, state.length / 2, state.length - state.length / 2);
@@ -410,7 +410,7 @@ final class CrashRun {
     /** Begins to receive a snapshot, or installs the received one. */
     private void install() throws IOException {
         if (receiving != null) {
-            SnapshotWriter writer = receiving;
+            SnapshotFileWriter writer = receiving;
             receiving = null;
             if (finish(writer)) {
                 install(writer);
@@ -420,7 +420,7 @@ final class CrashRun {
             int length = receivedHistory.size();
             LogPoint last = receivedHistory.get(length - 1).point();
             trace.add("begin to receive " + length);
-            receiving = half(() -> storage().beginReceiving(new Snapshot(last, length * 1_000_003L)));
+            receiving = half(() -> storage().beginReceiving(new SnapshotInfo(last, length * 1_000_003L)));
         }
     }
 
@@ -437,8 +437,8 @@ final class CrashRun {
         return records;
     }
 
-    private void install(SnapshotWriter writer) {
-        Snapshot received = writer.snapshot();
+    private void install(SnapshotFileWriter writer) {
+        SnapshotInfo received = writer.snapshot();
         if (received.lastIndex() <= newestIndex()) {
             // A newer snapshot was taken in the meantime.
             writer.abandon();
@@ -507,7 +507,7 @@ final class CrashRun {
     }
 
     private void checkSnapshot(MemberStorage now) {
-        Snapshot found = now.newestSnapshot().orElse(null);
+        SnapshotInfo found = now.newestSnapshot().orElse(null);
         if (found != null && found.equals(installing)) {
             history = installingHistory;
             acknowledged = history.size();
@@ -521,7 +521,7 @@ final class CrashRun {
         if (found == null) {
             return;
         }
-        try (SnapshotReader reader = now.open(found)) {
+        try (SnapshotFileReader reader = now.open(found)) {
             require(Arrays.equals(reader.readAllBytes(), Given.stateAt(found.lastIndex())), "content of " + found);
         } catch (IOException e) {
             throw new Violation("content of " + found, e);
@@ -534,7 +534,7 @@ final class CrashRun {
         require(end >= acknowledged || truncated, "the log ends at " + end + ", acknowledged " + acknowledged);
         require(end <= history.size(), "the log ends at " + end + ", written " + history.size());
         long first = now.log().firstIndex();
-        Snapshot newest = snapshot;
+        SnapshotInfo newest = snapshot;
         require(newest == null ? first == 1 : first <= newest.lastIndex() + 1, "the log begins at " + first);
         List<LogRecord> found = now.log().read(first, end, Long.MAX_VALUE);
         require(found.size() == end - first + 1, "the log has a gap");

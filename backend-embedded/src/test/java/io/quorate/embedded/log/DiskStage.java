@@ -19,7 +19,7 @@ public final class DiskStage implements Stage {
     private final List<String[]> executed = new ArrayList<>();
     private SimulatedDisk disk = new SimulatedDisk();
     private @Nullable MemberStorage storage;
-    private @Nullable SnapshotWriter received;
+    private @Nullable SnapshotFileWriter received;
     private byte[] saved = new byte[0];
     private boolean single;
 
@@ -120,15 +120,15 @@ public final class DiskStage implements Stage {
     }
 
     private void receive(long index) throws IOException {
-        Snapshot snapshot = new Snapshot(new LogPoint(storage().meta().acceptedEpoch(), index, index * 31), index);
-        SnapshotWriter writer = storage().beginReceiving(snapshot);
+        SnapshotInfo snapshot = new SnapshotInfo(new LogPoint(storage().meta().acceptedEpoch(), index, index * 31), index);
+        SnapshotFileWriter writer = storage().beginReceiving(snapshot);
         writer.write(Given.stateAt(index));
         writer.finish();
         received = writer;
     }
 
     private void install() {
-        SnapshotWriter writer = received;
+        SnapshotFileWriter writer = received;
         if (writer == null) {
             throw new IllegalArgumentException("nothing was received");
         }
@@ -225,7 +225,7 @@ public final class DiskStage implements Stage {
                 .append(", epoch ")
                 .append(open.meta().acceptedEpoch());
         List<Long> snapshots =
-                open.snapshots().stream().map(Snapshot::lastIndex).toList();
+                open.snapshots().stream().map(SnapshotInfo::lastIndex).toList();
         return line.append(snapshots.isEmpty() ? "" : ", snapshots " + snapshots)
                 .append(open.mayVote() ? "" : ", does not vote")
                 .toString();

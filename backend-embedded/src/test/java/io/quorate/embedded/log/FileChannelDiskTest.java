@@ -35,7 +35,7 @@ class FileChannelDiskTest {
         MemberStorage again = Given.open(disk());
         assertThat(again.report().outcome()).isEqualTo(RecoveryReport.Outcome.CLEAN);
         assertThat(Given.all(again.log())).hasSize(60);
-        try (SnapshotReader reader = again.open(again.newestSnapshot().orElseThrow())) {
+        try (SnapshotFileReader reader = again.open(again.newestSnapshot().orElseThrow())) {
             assertThat(reader.readAllBytes()).isEqualTo(Given.stateAt(50));
         }
         again.close();

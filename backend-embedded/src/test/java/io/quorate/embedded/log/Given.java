@@ -72,8 +72,8 @@ final class Given {
         }
     }
 
-    static Snapshot snapshotAt(MemberStorage storage, long index) {
-        return new Snapshot(storage.log().pointAt(index), index * 1_000_003);
+    static SnapshotInfo snapshotAt(MemberStorage storage, long index) {
+        return new SnapshotInfo(storage.log().pointAt(index), index * 1_000_003);
     }
 
     /** Returns the state in a test's snapshot of an index. */
@@ -82,7 +82,7 @@ final class Given {
     }
 
     static void takeSnapshot(MemberStorage storage, long index) throws IOException {
-        SnapshotWriter writer = storage.beginSnapshot(snapshotAt(storage, index));
+        SnapshotFileWriter writer = storage.beginSnapshot(snapshotAt(storage, index));
         try (writer) {
             writer.write(stateAt(index));
             writer.finish();

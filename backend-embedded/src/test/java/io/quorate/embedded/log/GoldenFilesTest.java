@@ -71,7 +71,7 @@ class GoldenFilesTest {
     private void installSnapshot() throws IOException {
         MemberStorage storage = Given.open(disk);
         storage.accept(new EpochPromise(6, 2, 7, true));
-        SnapshotWriter writer = storage.beginReceiving(new Snapshot(INSTALLED, -2));
+        SnapshotFileWriter writer = storage.beginReceiving(new SnapshotInfo(INSTALLED, -2));
         writer.write(Given.stateAt(14));
         writer.finish();
         storage.install(writer);
@@ -151,9 +151,9 @@ class GoldenFilesTest {
                         "NEWLEADER(4,8) leader 1");
         assertThat(storage.promise()).isEqualTo(new EpochPromise(4, 1, 100, true));
         assertThat(storage.meta().bootstrapped()).isTrue();
-        Snapshot snapshot = storage.newestSnapshot().orElseThrow();
+        SnapshotInfo snapshot = storage.newestSnapshot().orElseThrow();
         assertThat(snapshot).isEqualTo(Given.snapshotAt(storage, 7));
-        try (SnapshotReader reader = storage.open(snapshot)) {
+        try (SnapshotFileReader reader = storage.open(snapshot)) {
             assertThat(reader.readAllBytes()).isEqualTo(Given.stateAt(7));
         }
     }
@@ -180,6 +180,6 @@ class GoldenFilesTest {
         assertThat(storage.report().outcome()).isEqualTo(RecoveryReport.Outcome.CLEAN);
         assertThat(records(storage)).containsExactly("NEWLEADER(6,15) leader 2");
         assertThat(storage.log().pointAt(storage.log().firstIndex() - 1)).isEqualTo(INSTALLED);
-        assertThat(storage.newestSnapshot()).contains(new Snapshot(INSTALLED, -2));
+        assertThat(storage.newestSnapshot()).contains(new SnapshotInfo(INSTALLED, -2));
     }
 }

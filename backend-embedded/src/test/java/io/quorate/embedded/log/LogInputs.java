@@ -39,13 +39,13 @@ public final class LogInputs {
 
     /** Reads a record at some position in a segment. */
     public static void record(byte[] input) {
-        RecordCodec codec =
-                new RecordCodec(new SegmentHeader(new Identity(Given.CLUSTER, 1, 1), LogPoint.GENESIS), 1 << 10);
+        LogRecordCodec codec =
+                new LogRecordCodec(new SegmentHeader(new Identity(Given.CLUSTER, 1, 1), LogPoint.GENESIS), 1 << 10);
         ByteBuffer bytes = ByteBuffer.wrap(input);
-        for (int at = 0; at + RecordCodec.sizeOf(0) <= input.length; at += Long.BYTES) {
+        for (int at = 0; at + LogRecordCodec.sizeOf(0) <= input.length; at += Long.BYTES) {
             ByteBuffer rest = bytes.slice(at, input.length - at);
             if (codec.isPrefix(rest)) {
-                RecordCodec.Stored unused = codec.decode(rest, at);
+                LogRecordCodec.Stored unused = codec.decode(rest, at);
             }
         }
     }
@@ -62,7 +62,7 @@ public final class LogInputs {
         SimulatedDisk disk = new SimulatedDisk();
         disk.put(Names.snapshot(3), content);
         try {
-            SnapshotFormat.Header unused = SnapshotReader.verify(disk, Names.snapshot(3));
+            SnapshotFormat.Header unused = SnapshotFileReader.verify(disk, Names.snapshot(3));
         } catch (IOException | CorruptStorageException | NewerFormatException e) {
             // Refused.
         }

@@ -63,7 +63,7 @@ class MutationTest {
     void checksumsCoverEveryByteOfARecord() throws IOException {
         aSmallLog();
         byte[] segment = disk.content(Names.segment(1));
-        int end = Sectors.SIZE + RecordCodec.sizeOf(40) * 2 + RecordCodec.sizeOf(700) + RecordCodec.sizeOf(3);
+        int end = Sectors.SIZE + LogRecordCodec.sizeOf(40) * 2 + LogRecordCodec.sizeOf(700) + LogRecordCodec.sizeOf(3);
         assertThat(end).isLessThan(segment.length);
         for (int offset = 0; offset < end; offset++) {
             SimulatedDisk damaged = disk.afterProcessDeath();

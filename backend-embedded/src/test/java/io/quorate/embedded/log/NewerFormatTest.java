@@ -79,15 +79,15 @@ final class NewerFormatTest {
     void recordOfAnUnknownTypeIsRefusedAndNotRemoved() {
         String name = Names.segment(1);
         ByteBuffer content = ByteBuffer.wrap(disk.content(name));
-        int last = Sectors.SIZE + 2 * RecordCodec.sizeOf(40);
+        int last = Sectors.SIZE + 2 * LogRecordCodec.sizeOf(40);
         int length = content.getInt(last);
         SegmentHeader header = Objects.requireNonNull(SegmentHeader.decode(name, content));
         byte[] salt = ByteBuffer.allocate(2 * Long.BYTES)
                 .putLong(header.owner().incarnation())
                 .putLong(header.firstIndex())
                 .array();
-        content.put(last + RecordCodec.PREFIX + RecordCodec.FIELDS - 1, (byte) 99);
-        content.putInt(last + 4, crcOf(salt, content, last + RecordCodec.PREFIX, length));
+        content.put(last + LogRecordCodec.PREFIX + LogRecordCodec.FIELDS - 1, (byte) 99);
+        content.putInt(last + 4, crcOf(salt, content, last + LogRecordCodec.PREFIX, length));
         content.putInt(last + 12, crcOf(salt, content, last, 12));
         disk.put(name, content.array());
 

@@ -56,8 +56,8 @@ class ScenarioTest {
         for (long effect = 1; effect < 40; effect++) {
             SimulatedDisk disk = new SimulatedDisk();
             MemberStorage storage = written(disk, 30, 200);
-            Snapshot received = new Snapshot(new LogPoint(1, 100, 4711), 1);
-            SnapshotWriter writer = storage.beginReceiving(received);
+            SnapshotInfo received = new SnapshotInfo(new LogPoint(1, 100, 4711), 1);
+            SnapshotFileWriter writer = storage.beginReceiving(received);
             writer.write(Given.stateAt(100));
             writer.finish();
             disk.cutPowerAtEffect(effect);
@@ -128,7 +128,7 @@ class ScenarioTest {
     void aDamagedRecordIsNeverServed() {
         SimulatedDisk disk = new SimulatedDisk();
         MemberStorage storage = written(disk, 10, 100);
-        disk.flip(Names.segment(1), Sectors.SIZE + 3 * RecordCodec.sizeOf(100) + 80, 1);
+        disk.flip(Names.segment(1), Sectors.SIZE + 3 * LogRecordCodec.sizeOf(100) + 80, 1);
         assertThatThrownBy(() -> storage.log().read(1, 10, Long.MAX_VALUE)).isInstanceOf(CorruptStorageException.class);
         assertThatThrownBy(() -> storage.log().append(List.of())).isInstanceOf(StorageFailedException.class);
         assertThat(Given.open(disk.afterProcessDeath()).report().outcome()).isEqualTo(Outcome.QUARANTINED);
@@ -139,7 +139,7 @@ class ScenarioTest {
     void aMisdirectedWriteIsDetected() {
         SimulatedDisk disk = new SimulatedDisk();
         MemberStorage storage = Given.open(disk);
-        Given.write(storage, 1, 12, 512 - RecordCodec.sizeOf(0));
+        Given.write(storage, 1, 12, 512 - LogRecordCodec.sizeOf(0));
         byte[] content = disk.content(Names.segment(1));
         byte[] sector = Arrays.copyOfRange(content, 4 * 512, 5 * 512);
         disk.overwrite(Names.segment(1), 3 * 512, sector);
@@ -224,7 +224,7 @@ class ScenarioTest {
     void aChangedLastRecordIsNotATornWrite() {
         SimulatedDisk disk = new SimulatedDisk();
         written(disk, 3, 700);
-        disk.flip(Names.segment(1), Sectors.SIZE + 2 * RecordCodec.sizeOf(700) + 300, 1);
+        disk.flip(Names.segment(1), Sectors.SIZE + 2 * LogRecordCodec.sizeOf(700) + 300, 1);
         assertThat(Given.open(disk.afterProcessDeath()).report().outcome()).isEqualTo(Outcome.QUARANTINED);
     }
 
@@ -238,7 +238,7 @@ class ScenarioTest {
             MemberStorage after = Given.open(disk.afterPowerCut(seed));
             assertThat(after.report().damage()).isNull();
             assertThat(after.log().durable().index()).isEqualTo(40);
-            assertThat(after.newestSnapshot()).map(Snapshot::lastIndex).contains(40L);
+            assertThat(after.newestSnapshot()).map(SnapshotInfo::lastIndex).contains(40L);
         }
     }
 
@@ -298,7 +298,7 @@ class ScenarioTest {
         disk.flip(Names.snapshot(120), 600, 1);
         MemberStorage after = Given.open(disk.afterProcessDeath());
         assertThat(after.report().damage()).isNull();
-        assertThat(after.newestSnapshot()).map(Snapshot::lastIndex).contains(90L);
+        assertThat(after.newestSnapshot()).map(SnapshotInfo::lastIndex).contains(90L);
         assertThat(after.log().durable().index()).isEqualTo(120);
     }
 }

@@ -48,7 +48,7 @@ class StorageFailureTest {
         MemberStorage storage = Given.open(disk);
         Given.write(storage, 1, 3, 10);
         disk.limitTo(disk.used() + 2000);
-        SnapshotWriter writer = storage.beginSnapshot(Given.snapshotAt(storage, 3));
+        SnapshotFileWriter writer = storage.beginSnapshot(Given.snapshotAt(storage, 3));
         byte[] big = new byte[1 << 17];
         assertThatThrownBy(() -> writer.write(big)).isInstanceOf(DiskFullException.class);
         writer.close();
@@ -128,7 +128,7 @@ class StorageFailureTest {
             storage.purge(Long.MAX_VALUE);
             storage.truncate(25);
             Given.write(storage, 1, 30, 300);
-            SnapshotWriter writer = storage.beginReceiving(new Snapshot(new LogPoint(1, 90, 77), 0));
+            SnapshotFileWriter writer = storage.beginReceiving(new SnapshotInfo(new LogPoint(1, 90, 77), 0));
             try (writer) {
                 writer.write(Given.stateAt(90));
                 writer.finish();
@@ -174,9 +174,9 @@ class StorageFailureTest {
         MemberStorage storage = Given.open(disk);
         Given.write(storage, 1, 3, 10);
         storage.log().append(Given.next(storage.log(), 1, Given.bodies(1, 10)));
-        Snapshot ahead = new Snapshot(storage.log().end(), 0);
+        SnapshotInfo ahead = new SnapshotInfo(storage.log().end(), 0);
         assertThatThrownBy(() -> storage.beginSnapshot(ahead)).isInstanceOf(IllegalArgumentException.class);
-        Snapshot foreign = new Snapshot(new LogPoint(1, 3, 12345), 0);
+        SnapshotInfo foreign = new SnapshotInfo(new LogPoint(1, 3, 12345), 0);
         assertThatThrownBy(() -> storage.beginSnapshot(foreign)).isInstanceOf(IllegalArgumentException.class);
     }
 
@@ -184,7 +184,7 @@ class StorageFailureTest {
     void aDamagedReceivedSnapshotIsDeleted() throws IOException {
         MemberStorage storage = Given.open(disk);
         Given.write(storage, 1, 3, 10);
-        SnapshotWriter writer = storage.beginReceiving(new Snapshot(new LogPoint(1, 50, 77), 0));
+        SnapshotFileWriter writer = storage.beginReceiving(new SnapshotInfo(new LogPoint(1, 50, 77), 0));
         writer.write(Given.stateAt(50));
         writer.finish();
         disk.flip(writer.fileName, 530, 1);

@@ -121,14 +121,14 @@ class TransactionLogTest {
         assertThat(storage.log().firstIndex()).as("no snapshot is verified yet").isEqualTo(1);
         storage.snapshots().forEach(storage::verify);
         storage.purge(Long.MAX_VALUE);
-        assertThat(storage.snapshots()).extracting(Snapshot::lastIndex).containsExactly(90L, 120L, 150L);
+        assertThat(storage.snapshots()).extracting(SnapshotInfo::lastIndex).containsExactly(90L, 120L, 150L);
         assertThat(storage.log().firstIndex()).isGreaterThan(30).isLessThanOrEqualTo(91);
         LogPoint end = storage.log().end();
         storage.close();
         MemberStorage again = Given.open(disk);
         assertThat(again.report().outcome()).isEqualTo(RecoveryReport.Outcome.CLEAN);
         assertThat(again.log().end()).isEqualTo(end);
-        assertThat(again.newestSnapshot()).map(Snapshot::lastIndex).contains(150L);
+        assertThat(again.newestSnapshot()).map(SnapshotInfo::lastIndex).contains(150L);
     }
 
     @Test
@@ -141,11 +141,11 @@ class TransactionLogTest {
         storage.verify(storage.snapshots().get(0));
         storage.verify(storage.snapshots().get(1));
         storage.purge(Long.MAX_VALUE);
-        assertThat(storage.snapshots()).extracting(Snapshot::lastIndex).containsExactly(30L);
+        assertThat(storage.snapshots()).extracting(SnapshotInfo::lastIndex).containsExactly(30L);
         assertThat(storage.log().firstIndex()).isLessThanOrEqualTo(31);
         MemberStorage again = Given.open(disk.afterPowerCut(1));
         assertThat(again.log().durable().index()).isEqualTo(60);
-        assertThat(again.newestSnapshot()).map(Snapshot::lastIndex).contains(30L);
+        assertThat(again.newestSnapshot()).map(SnapshotInfo::lastIndex).contains(30L);
     }
 
     @Test

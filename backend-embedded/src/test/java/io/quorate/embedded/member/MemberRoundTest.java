@@ -57,7 +57,7 @@ class MemberRoundTest {
         slot.start(settings, id -> new Failing(), store -> store, () -> {});
         Member member = slot.member().orElseThrow();
         assertThat(member.runOnce(() -> asked.add("before sending"))).isTrue();
-        assertThat(member.life()).isEqualTo(Life.HALTED);
+        assertThat(member.life()).isEqualTo(Lifecycle.HALTED);
         assertThat(asked).containsExactly("gather", "poll", "shutdown", "before sending", "flush");
     }
 }

@@ -6,7 +6,7 @@ import io.quorate.embedded.log.LogLimits;
 import io.quorate.embedded.log.MemberStorage;
 import io.quorate.embedded.log.PowerCut;
 import io.quorate.embedded.log.SimulatedDisk;
-import io.quorate.embedded.log.Snapshot;
+import io.quorate.embedded.log.SnapshotInfo;
 import io.quorate.embedded.tree.StateMachine;
 import io.quorate.embedded.zab.DurableState;
 import io.quorate.embedded.zab.EpochPromise;
@@ -137,7 +137,7 @@ final class StoreRun implements MemberStore.Listener, DurableStore.Runner {
         MemberStore.Recovered read(Found opened) {
             found = opened;
             MemberStorage storage = opened.storage();
-            long first = storage.newestSnapshot().map(Snapshot::lastIndex).orElse(0L) + 1;
+            long first = storage.newestSnapshot().map(SnapshotInfo::lastIndex).orElse(0L) + 1;
             List<LogRecord> records =
                     storage.log().read(first, storage.log().durable().index(), Long.MAX_VALUE);
             opened.outline().appended(records);

@@ -7,7 +7,7 @@ import io.quorate.embedded.process.ClientOperation.Outcome;
 import io.quorate.embedded.sim.Oracle;
 import io.quorate.embedded.tree.Txn;
 import io.quorate.linearizability.testing.CheckReport;
-import io.quorate.linearizability.testing.History;
+import io.quorate.linearizability.testing.OperationHistory;
 import io.quorate.linearizability.testing.LinearizabilityChecker;
 import io.quorate.linearizability.testing.Operation;
 import io.quorate.linearizability.testing.PartitionReport;
@@ -150,7 +150,7 @@ final class OperationChecks {
         CheckReport<VersionedStore.Input, VersionedStore.Output> report = LinearizabilityChecker.of(
                         VersionedStore.registers())
                 .withStepLimit(STEP_LIMIT)
-                .check(History.of(history));
+                .check(OperationHistory.of(history));
         for (PartitionReport<VersionedStore.Input, VersionedStore.Output> partition : report.partitions()) {
             if (partition.verdict() != Verdict.LINEARIZABLE) {
                 violations.add("N3: a key is " + partition.verdict() + ":\n" + partition);

@@ -23,7 +23,7 @@ class EventLoopOutboxTest {
             new Random(1),
             Duration.ofSeconds(1),
             new HeapBudget(1L << 30));
-    private final Admission.Share share = frontEnd.admission.newShare();
+    private final AdmissionControl.Share share = frontEnd.admission.newShare();
     private final EventLoopOutbox outbox = new EventLoopOutbox(frontEnd, eventLoops.open("event loop"), share);
     private final List<Integer> seen = new ArrayList<>();
 

@@ -37,7 +37,7 @@ class SessionLimitTest {
     void sessionsThatAreBeingOpenedAreLimited() {
         EmbeddedBackend backend = backend(new SteppedEventLoops(() -> now, () -> {}, () -> {}));
         List<CompletableFuture<Session>> openings = new ArrayList<>();
-        for (int i = 0; i < Admission.MAX_SESSIONS; i++) {
+        for (int i = 0; i < AdmissionControl.MAX_SESSIONS; i++) {
             openings.add(backend.open(SessionOptions.builder("many").build()));
         }
         assertThat(openings).noneMatch(CompletableFuture::isDone);
@@ -51,7 +51,7 @@ class SessionLimitTest {
         EmbeddedBackend backend = backend(name -> {
             throw new OutOfMemoryError("unable to create native thread");
         });
-        for (int i = 0; i <= Admission.MAX_SESSIONS; i++) {
+        for (int i = 0; i <= AdmissionControl.MAX_SESSIONS; i++) {
             assertThatThrownBy(() -> backend.open(SessionOptions.builder("many").build()))
                     .isInstanceOf(OutOfMemoryError.class);
         }

@@ -3,7 +3,7 @@ package io.quorate.embedded.sim;
 import io.quorate.embedded.log.DiskCoincidence;
 import io.quorate.embedded.log.RecoveryReport;
 import io.quorate.embedded.log.SimulatedDisk;
-import io.quorate.embedded.member.Life;
+import io.quorate.embedded.member.Lifecycle;
 import io.quorate.embedded.member.Member;
 import io.quorate.embedded.member.MemberSettings;
 import io.quorate.embedded.member.RuntimeFlaw;
@@ -117,7 +117,7 @@ final class EngineNode implements ObservedMember {
     @Override
     public boolean hasPeer() {
         Member present = member;
-        return present != null && (present.life() == Life.RUNNING || present.life() == Life.STOPPING);
+        return present != null && (present.life() == Lifecycle.RUNNING || present.life() == Lifecycle.STOPPING);
     }
 
     @Override
@@ -349,7 +349,7 @@ final class EngineNode implements ObservedMember {
     private void observe() {
         Member running = member();
         world.throwPending();
-        if (running.life() == Life.HALTED) {
+        if (running.life() == Lifecycle.HALTED) {
             boolean replaced = world.halted(this, mayHalt, String.valueOf(running.failure()));
             observeHalting(running);
             ended(true);
@@ -358,7 +358,7 @@ final class EngineNode implements ObservedMember {
             }
             return;
         }
-        if (running.life() == Life.STOPPED) {
+        if (running.life() == Lifecycle.STOPPED) {
             ended(false);
             return;
         }
@@ -366,7 +366,7 @@ final class EngineNode implements ObservedMember {
             servingVersion = running.serving().version();
             world.membersChanged();
         }
-        if (!hasPeer() || running.life() == Life.CLOSING) {
+        if (!hasPeer() || running.life() == Lifecycle.CLOSING) {
             return;
         }
         observeRole();

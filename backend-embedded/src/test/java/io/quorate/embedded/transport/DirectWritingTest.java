@@ -127,7 +127,7 @@ class DirectWritingTest {
     void receiverThatReadsNothingNeverBlocksTheSender() throws IOException {
         Map<Integer, PeerAddress> members = TcpNode.addresses("127.0.0.1", 2);
         PeerAddress target = Objects.requireNonNull(members.get(1));
-        Handshake.Self self = new Handshake.Self(TcpNode.CLUSTER, 2, 1, TcpNode.book(1, 2), () -> Standing.NEW);
+        Handshake.Self self = new Handshake.Self(TcpNode.CLUSTER, 2, 1, TcpNode.book(1, 2), () -> BootstrapStatus.NEW);
         try (TcpNode one = new TcpNode(1, 1, members, SILENCE, heldWriters);
                 Socket deaf = new Socket()) {
             deaf.connect(new InetSocketAddress(target.host(), target.port()));

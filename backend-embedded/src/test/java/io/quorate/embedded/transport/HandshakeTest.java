@@ -48,7 +48,7 @@ class HandshakeTest {
     }
 
     private static Handshake.Self self(int id) {
-        return new Handshake.Self(CLUSTER, id, 100 + id, MEMBERS, () -> Standing.NEW);
+        return new Handshake.Self(CLUSTER, id, 100 + id, MEMBERS, () -> BootstrapStatus.NEW);
     }
 
     private static Handshake member(Handshake.Self self, @Nullable ClusterKey key) {
@@ -116,7 +116,7 @@ class HandshakeTest {
     }
 
     private static Handshake memberOfRelease(int id, int format) {
-        Handshake.Self self = new Handshake.Self(CLUSTER, id, 100 + id, MEMBERS, () -> Standing.NEW, format);
+        Handshake.Self self = new Handshake.Self(CLUSTER, id, 100 + id, MEMBERS, () -> BootstrapStatus.NEW, format);
         return member(self, key(1));
     }
 
@@ -163,7 +163,7 @@ class HandshakeTest {
     @Test
     void memberOfAnotherClusterIsRefusedAndBothEndsGetTheIds() throws Exception {
         UUID other = new UUID(8, 8);
-        Handshake stranger = member(new Handshake.Self(other, 2, 1, MEMBERS, () -> Standing.NEW), key(1));
+        Handshake stranger = member(new Handshake.Self(other, 2, 1, MEMBERS, () -> BootstrapStatus.NEW), key(1));
         Ends ends = meet(stranger, member(self(1), key(1)));
         for (Object end : new Object[] {ends.dialer(), Objects.requireNonNull(ends.acceptor())}) {
             assertThat(end)
@@ -177,7 +177,7 @@ class HandshakeTest {
 
     @Test
     void unknownMemberIsRefused() throws Exception {
-        Handshake.Self nobody = new Handshake.Self(CLUSTER, 9, 1, MEMBERS, () -> Standing.NEW);
+        Handshake.Self nobody = new Handshake.Self(CLUSTER, 9, 1, MEMBERS, () -> BootstrapStatus.NEW);
         Ends ends = meet(member(nobody, key(1)), member(self(1), key(1)));
         assertThat(ends.refusedBy(ends.dialer())).isEqualTo(Refusal.UNKNOWN_MEMBER);
         Ends same = meet(member(self(1), key(1)), member(self(1), key(1)));
@@ -186,7 +186,7 @@ class HandshakeTest {
 
     @Test
     void memberWithAnotherListIsRefused() throws Exception {
-        Handshake.Self five = new Handshake.Self(CLUSTER, 2, 1, TcpNode.book(1, 2, 3, 4, 5), () -> Standing.NEW);
+        Handshake.Self five = new Handshake.Self(CLUSTER, 2, 1, TcpNode.book(1, 2, 3, 4, 5), () -> BootstrapStatus.NEW);
         Ends ends = meet(member(five, key(1)), member(self(1), key(1)));
         assertThat(ends.refusedBy(ends.dialer())).isEqualTo(Refusal.MEMBER_LIST);
     }
@@ -231,7 +231,7 @@ class HandshakeTest {
 
     @Test
     void probeReturnsTheStanding() throws Exception {
-        for (Standing standing : Standing.values()) {
+        for (BootstrapStatus standing : BootstrapStatus.values()) {
             Handshake.Self asked = new Handshake.Self(CLUSTER, 1, 1, MEMBERS, () -> standing);
             Ends ends = meet(
                     member(self(2), key(1)),

@@ -8,7 +8,7 @@ import io.quorate.Op;
 import io.quorate.embedded.tree.AccessList;
 import io.quorate.embedded.tree.BinaryOutput;
 import io.quorate.embedded.tree.CreateMode;
-import io.quorate.embedded.tree.Limit;
+import io.quorate.embedded.tree.LimitKind;
 import io.quorate.embedded.tree.Request;
 import io.quorate.embedded.tree.Result;
 import io.quorate.embedded.tree.TreeOp;
@@ -181,7 +181,7 @@ final class PeerMessages {
                 new PeerMessage.Answered(1, 2, 3, new Result.Created(List.of("/q/a", "/b"))),
                 new PeerMessage.Answered(1, 2, 3, new Result.Dequeued(true)),
                 new PeerMessage.Answered(1, 2, 3, new Result.Failed(Result.Reason.NOT_EMPTY, 127)),
-                new PeerMessage.Answered(1, 2, 3, new Result.LimitExceeded(Limit.TXN_BYTES, 1, 2, 3)),
+                new PeerMessage.Answered(1, 2, 3, new Result.LimitExceeded(LimitKind.TXN_BYTES, 1, 2, 3)),
                 new PeerMessage.Answered(1, 2, 3, new Result.SessionGone()),
                 new PeerMessage.Answered(1, 2, 3, new Result.OutOfOrder(8)),
                 new PeerMessage.Answered(1, 2, 3, new Result.Forgotten()),

@@ -61,7 +61,7 @@ final class TcpNode implements AutoCloseable {
                 new AddressBook(members),
                 PeerSecurity.sharedKey(key()),
                 silence,
-                () -> Standing.NEW,
+                () -> BootstrapStatus.NEW,
                 new SplittableRandom(incarnation),
                 System::nanoTime,
                 driving,

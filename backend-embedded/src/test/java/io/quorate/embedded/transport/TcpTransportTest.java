@@ -41,7 +41,7 @@ class TcpTransportTest {
     private static Socket connected(PeerAddress target) throws IOException {
         Socket socket = new Socket();
         socket.connect(new InetSocketAddress(target.host(), target.port()));
-        Handshake.Self self = new Handshake.Self(TcpNode.CLUSTER, 2, 1, TcpNode.book(1, 2), () -> Standing.NEW);
+        Handshake.Self self = new Handshake.Self(TcpNode.CLUSTER, 2, 1, TcpNode.book(1, 2), () -> BootstrapStatus.NEW);
         Handshake.Established unused = new Handshake(self, TcpNode.key(), new SplittableRandom(1))
                 .dial(socket.getInputStream(), socket.getOutputStream(), 1, Handshake.Purpose.JOIN, member -> true);
         return socket;
@@ -150,7 +150,7 @@ class TcpTransportTest {
     void pausesBetweenShortConnectionsGrow() throws Exception {
         Map<Integer, PeerAddress> members = TcpNode.addresses("127.0.0.1", 2);
         PeerAddress address = Objects.requireNonNull(members.get(1));
-        Handshake.Self self = new Handshake.Self(TcpNode.CLUSTER, 1, 1, TcpNode.book(1, 2), () -> Standing.NEW);
+        Handshake.Self self = new Handshake.Self(TcpNode.CLUSTER, 1, 1, TcpNode.book(1, 2), () -> BootstrapStatus.NEW);
         Handshake handshake = new Handshake(self, TcpNode.key(), new SplittableRandom(1));
         try (ServerSocket server = new ServerSocket(address.port(), 10, InetAddress.getByName(address.host()));
                 TcpNode two = node(2, members, SILENCE)) {
@@ -176,7 +176,7 @@ class TcpTransportTest {
         Map<Integer, PeerAddress> members = TcpNode.addresses("127.0.0.1", 2);
         PeerAddress slow = Objects.requireNonNull(members.get(1));
         PeerAddress own = Objects.requireNonNull(members.get(2));
-        Handshake.Self self = new Handshake.Self(TcpNode.CLUSTER, 1, 1, TcpNode.book(1, 2), () -> Standing.NEW);
+        Handshake.Self self = new Handshake.Self(TcpNode.CLUSTER, 1, 1, TcpNode.book(1, 2), () -> BootstrapStatus.NEW);
         Handshake handshake = new Handshake(self, TcpNode.key(), new SplittableRandom(1));
         try (ServerSocket server = new ServerSocket(slow.port(), 10, InetAddress.getByName(slow.host()));
                 TcpNode two = node(2, members, SILENCE);
@@ -220,7 +220,7 @@ class TcpTransportTest {
         PeerAddress target = Objects.requireNonNull(members.get(1));
         try (TcpNode one = node(1, members, SILENCE);
                 Socket member = new Socket(target.host(), target.port())) {
-            Handshake.Self self = new Handshake.Self(TcpNode.CLUSTER, 2, 1, TcpNode.book(1, 2), () -> Standing.NEW);
+            Handshake.Self self = new Handshake.Self(TcpNode.CLUSTER, 2, 1, TcpNode.book(1, 2), () -> BootstrapStatus.NEW);
             List<Socket> strangers = new ArrayList<>();
             InputStream slow = new Slow(member.getInputStream(), () -> {
                 // An answer shows that the port has received the greeting.

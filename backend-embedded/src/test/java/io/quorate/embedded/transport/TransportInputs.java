@@ -96,7 +96,7 @@ public final class TransportInputs {
 
     /** Returns a handshake whose connection has the number 5. */
     private static Handshake handshake(int self, boolean keyed) {
-        Handshake.Self who = new Handshake.Self(CLUSTER, self, 7, TcpNode.book(1, 2, 3), () -> Standing.NEW);
+        Handshake.Self who = new Handshake.Self(CLUSTER, self, 7, TcpNode.book(1, 2, 3), () -> BootstrapStatus.NEW);
         @Nullable ClusterKey key = keyed ? new ClusterKey(new byte[32]) : null;
         return new Handshake(who, key, () -> 16L);
     }

@@ -51,13 +51,13 @@ final class BatchTest {
     @Test
     void failedBatchChangesNothingAndNeedsNoTransaction() {
         run(1, create("/a", CreateMode.PERSISTENT));
-        Verdict verdict = leader.judge(new Request.Batch(
+        ValidationResult verdict = leader.judge(new Request.Batch(
                 session,
                 1,
                 List.of(),
                 List.of(update("/a", ANY), create("/b", CreateMode.PERSISTENT), update("/a", 0))));
         // It was judged on the last proposal, and is true when that is applied.
-        assertThat(verdict).isEqualTo(new Verdict.Answer(2, new Result.Failed(Result.Reason.UNEXPECTED_REVISION, 2)));
+        assertThat(verdict).isEqualTo(new ValidationResult.Answer(2, new Result.Failed(Result.Reason.UNEXPECTED_REVISION, 2)));
         assertThat(run(1, new TreeOp.Check("/a", 0))).isEqualTo(Result.Done.INSTANCE);
         assertThat(leader.state.nodes()).isEqualTo(2);
     }

@@ -37,8 +37,8 @@ final class Fixture {
         return state.appliedIndex() + proposals.size() + 1;
     }
 
-    Verdict judge(Request request) {
-        Verdict verdict = validator.validate(request, nextIndex(), now);
+    ValidationResult judge(Request request) {
+        ValidationResult verdict = validator.validate(request, nextIndex(), now);
         if (verdict instanceof Txn txn) {
             proposals.addLast(txn);
         }
@@ -54,12 +54,12 @@ final class Fixture {
 
     /** Judges and applies a request, and returns the result. */
     Result run(Request request) {
-        Verdict verdict = judge(request);
+        ValidationResult verdict = judge(request);
         applyAll();
         if (verdict instanceof Txn txn) {
             return txn.result();
         }
-        return verdict instanceof Verdict.Answer answer ? answer.result() : Result.Done.INSTANCE;
+        return verdict instanceof ValidationResult.Answer answer ? answer.result() : Result.Done.INSTANCE;
     }
 
     long open() {

@@ -38,7 +38,7 @@ final class RandomHistory {
     private final ArrayDeque<Proposed> proposals = new ArrayDeque<>();
     private final Map<Long, Long> digests = new HashMap<>();
     private final Map<Long, Txn> txns = new HashMap<>();
-    private final List<Watcher> watchers = new ArrayList<>();
+    private final List<RegisteredWatch> watchers = new ArrayList<>();
 
     /** The changes of the last transaction that each watch has received. */
     private final Map<Integer, List<NodeChange>> delivered = new TreeMap<>();
@@ -69,7 +69,7 @@ final class RandomHistory {
             Key key = random.nextInt(4) == 0 ? Key.of("/p/q") : requests.key();
             boolean isRoot = random.nextInt(8) == 0;
             int number = i;
-            watchers.add(new Watcher(
+            watchers.add(new RegisteredWatch(
                     i % 3,
                     isRoot ? Key.ROOT : key,
                     isRoot ? Watch.Scope.SUBTREE : scope,
@@ -106,15 +106,15 @@ final class RandomHistory {
     private void judge() {
         Request request = requests.next(twin, leader, now);
         long index = leader.appliedIndex() + proposals.size() + 1;
-        Verdict verdict = validator.validate(request, index, now);
+        ValidationResult verdict = validator.validate(request, index, now);
         Twin after = new Twin(twin);
         Twin.Outcome expected = after.execute(request, index, now, applied);
         count(request, expected);
         Txn txn = verdict instanceof Txn proposed ? proposed : null;
         assertThat(txn != null).as("%s is proposed", request).isEqualTo(expected.proposed());
         if (txn == null) {
-            if (verdict instanceof Verdict.Answer answer) {
-                assertThat(answer).isEqualTo(new Verdict.Answer(expected.index(), expected.result()));
+            if (verdict instanceof ValidationResult.Answer answer) {
+                assertThat(answer).isEqualTo(new ValidationResult.Answer(expected.index(), expected.result()));
             }
             return;
         }
@@ -288,7 +288,7 @@ final class RandomHistory {
         assertThat(delivered).isEqualTo(expected);
     }
 
-    private static List<NodeChange> naive(Watcher watcher, List<NodeChange> all) {
+    private static List<NodeChange> naive(RegisteredWatch watcher, List<NodeChange> all) {
         List<NodeChange> changes = new ArrayList<>();
         for (NodeChange change : all) {
             Key key = Key.of(change.path());

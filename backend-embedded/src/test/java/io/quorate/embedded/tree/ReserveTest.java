@@ -45,7 +45,7 @@ final class ReserveTest {
 
     @ParameterizedTest
     @CsvSource({"CHILDREN, 16, 100, 100000", "NODES, 100, 16, 100000", "TOTAL_BYTES, 100, 100, 4000"})
-    void ownClientWritesWhenPortClientsAreRefused(Limit limit, int children, int nodes, long bytes) {
+    void ownClientWritesWhenPortClientsAreRefused(LimitKind limit, int children, int nodes, long bytes) {
         Fixture leader = leader(children, nodes, bytes);
         long port = leader.open();
         Request create = leader.create(port, "/n", CreateMode.PERSISTENT_SEQUENTIAL, 0);

@@ -22,7 +22,7 @@ class SessionTableTest {
         SessionRecord session =
                 new SessionRecord(1, new Txn.OpenSession(new byte[Txn.OpenSession.PASSWORD_BYTES], 1_000, "t", 1), 0);
         table.add(session);
-        List<Verdict.Answer> answers = new ArrayList<>();
+        List<ValidationResult.Answer> answers = new ArrayList<>();
         Random random = new Random(1);
         int acknowledged = 0;
         for (int operation = 1; operation <= 1_000; operation++) {
@@ -30,7 +30,7 @@ class SessionTableTest {
             if (random.nextInt(1 + operation / 20) == 0) {
                 acknowledged += random.nextInt(operation - acknowledged);
             }
-            Verdict.Answer answer = new Verdict.Answer(7L * operation, RESULTS.get(random.nextInt(RESULTS.size())));
+            ValidationResult.Answer answer = new ValidationResult.Answer(7L * operation, RESULTS.get(random.nextInt(RESULTS.size())));
             answers.add(answer);
             table.remember(session, operation, acknowledged, answer.index(), answer.result());
 

@@ -175,7 +175,7 @@ final class TreeFigures {
         WatchRegistry registry = new WatchRegistry();
         long[] delivered = new long[1];
         for (int i = 0; i < 100_000; i++) {
-            registry.add(new Watcher(i, Key.of("/watched"), Watch.Scope.SUBTREE, (changes, index) -> delivered[0]++));
+            registry.add(new RegisteredWatch(i, Key.of("/watched"), Watch.Scope.SUBTREE, (changes, index) -> delivered[0]++));
         }
         for (int round = 0; round < 3; round++) {
             long elsewhere = dispatch(registry, "/elsewhere/x", 1_000_000);
@@ -234,7 +234,7 @@ final class TreeFigures {
         void commit(Commit commit) {
             operation++;
             Request request = new Request.Write(1, operation, Math.max(0, operation - PIPELINE), commit);
-            Verdict verdict = validator.validate(request, ++index, index);
+            ValidationResult verdict = validator.validate(request, ++index, index);
             pipeline.addLast(codec.encode(((Txn) verdict)));
             if (pipeline.size() == PIPELINE) {
                 drain();

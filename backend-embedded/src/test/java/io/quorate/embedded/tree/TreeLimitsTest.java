@@ -24,7 +24,7 @@ class TreeLimitsTest {
 
     private final Fixture leader = new Fixture(limits(100, 1 << 20));
 
-    private static void assertExceeded(Fixture at, Result result, Limit limit, long bound) {
+    private static void assertExceeded(Fixture at, Result result, LimitKind limit, long bound) {
         assertThat(result).isInstanceOfSatisfying(Result.LimitExceeded.class, exceeded -> {
             assertThat(exceeded.limit()).isEqualTo(limit);
             assertThat(exceeded.bound()).isEqualTo(bound);
@@ -40,7 +40,7 @@ class TreeLimitsTest {
         assertExceeded(
                 leader,
                 leader.run(leader.write(session, commit().create(key("/a"), tooLong))),
-                Limit.DATA_BYTES,
+                LimitKind.DATA_BYTES,
                 1_000);
         assertThat(leader.state.get(key("/a"))).isEmpty();
     }
@@ -52,7 +52,7 @@ class TreeLimitsTest {
         for (int i = 0; i < 17; i++) {
             tooMany.create(key("/a" + i), null);
         }
-        assertExceeded(leader, leader.run(leader.write(session, tooMany)), Limit.COMMIT_SIZE, 16);
+        assertExceeded(leader, leader.run(leader.write(session, tooMany)), LimitKind.COMMIT_SIZE, 16);
     }
 
     @Test
@@ -65,7 +65,7 @@ class TreeLimitsTest {
         assertExceeded(
                 leader,
                 leader.run(leader.write(session, commit().create(key("/p/more"), null))),
-                Limit.CHILDREN,
+                LimitKind.CHILDREN,
                 CHILDREN);
         leader.run(leader.write(session, commit().delete(key("/p/0"))));
         assertThat(leader.run(leader.write(session, commit().create(key("/p/more"), null))))
@@ -83,7 +83,7 @@ class TreeLimitsTest {
         }
         assertThat(small.state.nodes()).isEqualTo(NODES);
         assertExceeded(
-                small, small.run(small.write(session, commit().create(key("/1/more"), null))), Limit.NODES, NODES);
+                small, small.run(small.write(session, commit().create(key("/1/more"), null))), LimitKind.NODES, NODES);
         assertThat(small.run(small.write(session, commit().update(key("/1"), VALUE))))
                 .as("an existing entry may change")
                 .isEqualTo(Result.Done.INSTANCE);
@@ -100,7 +100,7 @@ class TreeLimitsTest {
         for (int i = 0; i < 10 && result == Result.Done.INSTANCE; i++) {
             result = small.run(small.write(session, commit().create(key("/b" + i), value)));
         }
-        assertExceeded(small, result, Limit.TOTAL_BYTES, BYTES);
+        assertExceeded(small, result, LimitKind.TOTAL_BYTES, BYTES);
         assertThat(small.run(small.write(session, commit().delete(key("/a"))))).isEqualTo(Result.Done.INSTANCE);
         assertThat(small.run(small.write(session, commit().create(key("/c"), value))))
                 .isEqualTo(Result.Done.INSTANCE);
@@ -110,7 +110,7 @@ class TreeLimitsTest {
     void sessionsAreLimitedUntilOneIsClosed() {
         long first = leader.open();
         leader.open();
-        assertExceeded(leader, leader.run(leader.openRequest()), Limit.SESSIONS, SESSIONS);
+        assertExceeded(leader, leader.run(leader.openRequest()), LimitKind.SESSIONS, SESSIONS);
         leader.run(new Request.CloseSession(first, false));
         assertThat(leader.run(leader.openRequest())).isEqualTo(Result.Done.INSTANCE);
     }
@@ -126,7 +126,7 @@ class TreeLimitsTest {
         assertExceeded(
                 leader,
                 leader.run(leader.write(session, commit().createOwned(key("/more"), null))),
-                Limit.EPHEMERALS,
+                LimitKind.EPHEMERALS,
                 EPHEMERALS);
         assertThat(leader.run(leader.write(other, commit().createOwned(key("/more"), null))))
                 .isEqualTo(Result.Done.INSTANCE);

@@ -92,7 +92,7 @@ final class Twin {
         }
     }
 
-    record Session(long last, long acknowledged, TreeMap<Long, Verdict.Answer> results) {}
+    record Session(long last, long acknowledged, TreeMap<Long, ValidationResult.Answer> results) {}
 
     /** The outcome of a request. If it is refused at once, it is not proposed and has index 0. */
     record Outcome(boolean proposed, long index, Result result) {}
@@ -137,7 +137,7 @@ final class Twin {
         fromPort = request instanceof Request.Batch;
         if (request instanceof Request.OpenSession) {
             if (sessions.size() >= limits.sessions()) {
-                return refuse(Limit.SESSIONS, limits.sessions(), sessions.size() + 1L);
+                return refuse(LimitKind.SESSIONS, limits.sessions(), sessions.size() + 1L);
             }
             sessions.put(index, new Session(0, 0, new TreeMap<>()));
             return new Outcome(true, index, Result.Done.INSTANCE);
@@ -186,7 +186,7 @@ final class Twin {
         }
         long operation = request.operation();
         if (operation <= session.last) {
-            Verdict.Answer answer = session.results.get(operation);
+            ValidationResult.Answer answer = session.results.get(operation);
             return answer == null
                     ? new Outcome(false, 0, new Result.Forgotten())
                     : new Outcome(false, answer.index(), answer.result());
@@ -196,7 +196,7 @@ final class Twin {
         }
         long acknowledged = Math.max(session.acknowledged, Math.min(request.acknowledged(), session.last));
         if (operation - acknowledged > limits.results()) {
-            return refuse(Limit.RESULTS, limits.results(), operation - acknowledged);
+            return refuse(LimitKind.RESULTS, limits.results(), operation - acknowledged);
         }
         TreeMap<String, Node> before = new TreeMap<>(nodes);
         Result result;
@@ -207,8 +207,8 @@ final class Twin {
             nodes.putAll(before);
             result = refusal.result;
         }
-        TreeMap<Long, Verdict.Answer> results = new TreeMap<>(session.results);
-        results.put(operation, new Verdict.Answer(index, result));
+        TreeMap<Long, ValidationResult.Answer> results = new TreeMap<>(session.results);
+        results.put(operation, new ValidationResult.Answer(index, result));
         results.headMap(acknowledged, true).clear();
         sessions.put(request.session(), new Session(operation, acknowledged, results));
         return new Outcome(true, index, result);
@@ -232,8 +232,8 @@ final class Twin {
         if (batch.ops().stream().allMatch(op -> op instanceof TreeOp.Check)) {
             return new Outcome(false, index - 1, Result.Done.INSTANCE);
         }
-        TreeMap<Long, Verdict.Answer> results = new TreeMap<>();
-        results.put(session.last + 1, new Verdict.Answer(index, Result.Done.INSTANCE));
+        TreeMap<Long, ValidationResult.Answer> results = new TreeMap<>();
+        results.put(session.last + 1, new ValidationResult.Answer(index, Result.Done.INSTANCE));
         sessions.put(batch.session(), new Session(session.last + 1, session.last, results));
         return new Outcome(true, index, Result.Done.INSTANCE);
     }
@@ -265,7 +265,7 @@ final class Twin {
             long bytes = bytes() + more;
             check(
                     more <= 0 || bytes <= room(limits.totalBytes()),
-                    Limit.TOTAL_BYTES,
+                    LimitKind.TOTAL_BYTES,
                     position,
                     room(limits.totalBytes()),
                     bytes);
@@ -304,7 +304,7 @@ final class Twin {
 
     private List<String> enqueue(Request.Enqueue enqueue, long index, long now) {
         int count = enqueue.queues().size();
-        check(count <= limits.commitSize(), Limit.COMMIT_SIZE, 0, limits.commitSize(), count);
+        check(count <= limits.commitSize(), LimitKind.COMMIT_SIZE, 0, limits.commitSize(), count);
         List<String> paths = new ArrayList<>();
         for (Key key : enqueue.queues()) {
             Node queue = nodes.get(key.toString());
@@ -319,7 +319,7 @@ final class Twin {
 
     private void commit(long session, Commit commit, long index, long now) {
         int size = commit.guards().size() + commit.ops().size();
-        check(size <= limits.commitSize(), Limit.COMMIT_SIZE, 0, limits.commitSize(), size);
+        check(size <= limits.commitSize(), LimitKind.COMMIT_SIZE, 0, limits.commitSize(), size);
         for (int i = 0; i < commit.guards().size(); i++) {
             Guard guard = commit.guards().get(i);
             Node node = nodes.get(guard.key().toString());
@@ -349,7 +349,7 @@ final class Twin {
         long bytes = bytes() + more;
         check(
                 more <= 0 || bytes <= room(limits.totalBytes()),
-                Limit.TOTAL_BYTES,
+                LimitKind.TOTAL_BYTES,
                 position,
                 room(limits.totalBytes()),
                 bytes);
@@ -370,18 +370,18 @@ final class Twin {
                 parent.kind != NodeKind.EPHEMERAL,
                 new Result.Failed(Result.Reason.SESSION_OWNED_HAS_NO_CHILDREN, position));
         int siblings = children(parentPath).size();
-        check(siblings < room(limits.children()), Limit.CHILDREN, position, room(limits.children()), siblings + 1L);
-        check(nodes.size() < room(limits.nodes()), Limit.NODES, position, room(limits.nodes()), nodes.size() + 1L);
+        check(siblings < room(limits.children()), LimitKind.CHILDREN, position, room(limits.children()), siblings + 1L);
+        check(nodes.size() < room(limits.nodes()), LimitKind.NODES, position, room(limits.nodes()), nodes.size() + 1L);
         long bytes = bytes() + size(path, node);
-        check(bytes <= room(limits.totalBytes()), Limit.TOTAL_BYTES, position, room(limits.totalBytes()), bytes);
+        check(bytes <= room(limits.totalBytes()), LimitKind.TOTAL_BYTES, position, room(limits.totalBytes()), bytes);
         if (node.kind == NodeKind.EPHEMERAL) {
             List<String> owned = owned(node.owner);
             int count = owned.size() + 1;
-            check(count <= limits.ephemerals(), Limit.EPHEMERALS, position, limits.ephemerals(), count);
+            check(count <= limits.ephemerals(), LimitKind.EPHEMERALS, position, limits.ephemerals(), count);
             long pathBytes =
                     (long) bytes(path) + owned.stream().mapToInt(Twin::bytes).sum();
             int bound = limits.ephemeralPathBytes();
-            check(pathBytes <= bound, Limit.EPHEMERAL_PATH_BYTES, position, bound, pathBytes);
+            check(pathBytes <= bound, LimitKind.EPHEMERAL_PATH_BYTES, position, bound, pathBytes);
         }
         nodes.put(parentPath, parent.child(index, 1));
         nodes.put(path, node);
@@ -466,10 +466,10 @@ final class Twin {
     }
 
     private void checkData(int position, @Nullable Bytes data) {
-        check(length(data) <= limits.dataBytes(), Limit.DATA_BYTES, position, limits.dataBytes(), length(data));
+        check(length(data) <= limits.dataBytes(), LimitKind.DATA_BYTES, position, limits.dataBytes(), length(data));
     }
 
-    private static void check(boolean condition, Limit limit, int position, long bound, long actual) {
+    private static void check(boolean condition, LimitKind limit, int position, long bound, long actual) {
         check(condition, new Result.LimitExceeded(limit, position, bound, actual));
     }
 
@@ -484,7 +484,7 @@ final class Twin {
         return new Outcome(false, index, new Result.SessionGone());
     }
 
-    private static Outcome refuse(Limit limit, long bound, long actual) {
+    private static Outcome refuse(LimitKind limit, long bound, long actual) {
         return new Outcome(false, 0, new Result.LimitExceeded(limit, 0, bound, actual));
     }
 }

@@ -61,7 +61,7 @@ class TxnCodecTest {
                     new Result.Created(List.of("/q/w-0"))),
             write(new Result.Dequeued(true)),
             write(new Result.Failed(Result.Reason.NOT_EMPTY, 127)),
-            write(new Result.LimitExceeded(Limit.TOTAL_BYTES, 3, 1L << 40, (1L << 40) + 1)));
+            write(new Result.LimitExceeded(LimitKind.TOTAL_BYTES, 3, 1L << 40, (1L << 40) + 1)));
 
     /** Returns an encoder for each format that this release writes. */
     private static List<TxnCodec> codecs() {

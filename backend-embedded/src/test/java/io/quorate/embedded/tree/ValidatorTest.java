@@ -30,7 +30,7 @@ class ValidatorTest {
         Fixture leader = new Fixture();
         long session = leader.open();
         leader.judge(leader.write(session, commit().create(key("/a/b"), VALUE)));
-        Verdict again = leader.judge(leader.write(session, commit().create(key("/a/b"), VALUE)));
+        ValidationResult again = leader.judge(leader.write(session, commit().create(key("/a/b"), VALUE)));
         assertThat(result(again)).isEqualTo(new Result.Failed(Result.Reason.KEY_EXISTS, 0));
         assertThat(leader.state.get(key("/a"))).isEmpty();
         leader.applyAll();
@@ -44,7 +44,7 @@ class ValidatorTest {
         leader.judge(leader.write(session, commit().create(key("/a"), VALUE)));
         leader.proposals.clear();
         leader.validator = new Validator(leader.state, leader.limits);
-        Verdict retry = leader.judge(new Request.Write(
+        ValidationResult retry = leader.judge(new Request.Write(
                 session, 1, 0, commit().create(key("/a"), VALUE).build()));
         assertThat(result(retry)).isEqualTo(Result.Done.INSTANCE);
     }
@@ -68,9 +68,9 @@ class ValidatorTest {
         Request.Write write = leader.write(session, commit().create(key("/a"), VALUE));
         long index = leader.nextIndex();
         leader.judge(write);
-        assertThat(leader.judge(write)).isEqualTo(new Verdict.Answer(index, Result.Done.INSTANCE));
+        assertThat(leader.judge(write)).isEqualTo(new ValidationResult.Answer(index, Result.Done.INSTANCE));
         leader.applyAll();
-        assertThat(leader.judge(write)).isEqualTo(new Verdict.Answer(index, Result.Done.INSTANCE));
+        assertThat(leader.judge(write)).isEqualTo(new ValidationResult.Answer(index, Result.Done.INSTANCE));
         assertThat(leader.state.get(key("/a")).orElseThrow().createRevision()).isEqualTo(index);
     }
 
@@ -113,7 +113,7 @@ class ValidatorTest {
         }
         Commit next = commit().create(key("/b"), VALUE).build();
         assertThat(leader.run(new Request.Write(session, results + 1, 0, next)))
-                .isEqualTo(new Result.LimitExceeded(Limit.RESULTS, 0, results, results + 1L));
+                .isEqualTo(new Result.LimitExceeded(LimitKind.RESULTS, 0, results, results + 1L));
         assertThat(leader.run(new Request.Write(session, results + 1, 1, next))).isEqualTo(Result.Done.INSTANCE);
         assertThat(leader.run(new Request.Write(session, 1, 0, next))).isEqualTo(new Result.Forgotten());
         assertThat(leader.state.answer(session, 2)).isPresent();
@@ -127,10 +127,10 @@ class ValidatorTest {
         long end = leader.nextIndex();
         leader.judge(new Request.CloseSession(session, true));
         assertThat(leader.judge(leader.write(session, commit().create(key("/a"), VALUE))))
-                .isEqualTo(new Verdict.Answer(end, new Result.SessionGone()));
+                .isEqualTo(new ValidationResult.Answer(end, new Result.SessionGone()));
         leader.applyAll();
         assertThat(leader.judge(leader.write(session, commit().create(key("/a"), VALUE))))
-                .isEqualTo(new Verdict.Answer(0, new Result.SessionGone()));
+                .isEqualTo(new ValidationResult.Answer(0, new Result.SessionGone()));
     }
 
     @Test
@@ -143,7 +143,7 @@ class ValidatorTest {
         leader.judge(leader.write(session, commit().createOwned(key("/pending"), VALUE)));
         leader.judge(leader.write(other, commit().delete(key("/taken"))));
         leader.judge(leader.write(other, commit().createOwned(key("/taken"), VALUE)));
-        Verdict verdict = leader.judge(new Request.CloseSession(session, false));
+        ValidationResult verdict = leader.judge(new Request.CloseSession(session, false));
         assertThat(((Txn) verdict).changes())
                 .containsExactly(new NodeChange.Deleted("/applied"), new NodeChange.Deleted("/pending"));
         leader.applyAll();
@@ -159,7 +159,7 @@ class ValidatorTest {
         leader.run(leader.write(session, commit().createOwned(key("/e"), VALUE)));
         StateMachine loaded = SnapshotTest.load(SnapshotTest.write(leader.state, 64));
         Validator validator = new Validator(loaded, TreeLimits.DEFAULT);
-        Verdict verdict = validator.validate(new Request.CloseSession(session, true), 3, 0);
+        ValidationResult verdict = validator.validate(new Request.CloseSession(session, true), 3, 0);
         assertThat(loaded.get(key("/e"))).isPresent();
         loaded.apply(3, ((Txn) verdict));
         assertThat(loaded.get(key("/e"))).isEmpty();
@@ -181,7 +181,7 @@ class ValidatorTest {
         assertThat(result)
                 .isInstanceOfSatisfying(
                         Result.LimitExceeded.class,
-                        exceeded -> assertThat(exceeded.limit()).isEqualTo(Limit.EPHEMERAL_PATH_BYTES));
+                        exceeded -> assertThat(exceeded.limit()).isEqualTo(LimitKind.EPHEMERAL_PATH_BYTES));
         Txn end = (Txn) leader.judge(new Request.CloseSession(session, true));
         assertThat(new TxnCodec().encode(end)).hasSizeLessThan(TreeLimits.HARD_TXN_BYTES);
         leader.applyAll();
@@ -202,7 +202,7 @@ class ValidatorTest {
         assertThat(leader.run(leader.write(session, commit)))
                 .isInstanceOfSatisfying(
                         Result.LimitExceeded.class,
-                        exceeded -> assertThat(exceeded.limit()).isEqualTo(Limit.TXN_BYTES));
+                        exceeded -> assertThat(exceeded.limit()).isEqualTo(LimitKind.TXN_BYTES));
         assertThat(leader.state.get(key("/big"))).isEmpty();
         leader.state.checkInvariants();
     }
@@ -330,7 +330,7 @@ class ValidatorTest {
         long session = leader.open();
         Request.Enqueue request = leader.enqueue(session, "/p", "/q");
         Result pending = result(leader.judge(request));
-        assertThat(leader.judge(request)).isInstanceOf(Verdict.Answer.class);
+        assertThat(leader.judge(request)).isInstanceOf(ValidationResult.Answer.class);
         leader.applyAll();
         assertThat(leader.run(request)).isEqualTo(pending);
         leader.validator = new Validator(leader.state, leader.limits);
@@ -348,7 +348,7 @@ class ValidatorTest {
         Result result = leader.run(new Request.Enqueue(session, 1, 0, queues, "w", Fixture.ID, value));
         assertThat(result)
                 .isEqualTo(new Result.LimitExceeded(
-                        Limit.TXN_BYTES, 0, leader.limits.txnBytes(), 9L * leader.limits.dataBytes()));
+                        LimitKind.TXN_BYTES, 0, leader.limits.txnBytes(), 9L * leader.limits.dataBytes()));
         assertThat(leader.state.nodes()).isEqualTo(1);
     }
 
@@ -386,10 +386,10 @@ class ValidatorTest {
         }
         leader.run(leader.create(session, "/kept/a/b/c/d", CreateMode.PERSISTENT, 0));
         leader.run(leader.write(session, commit().delete(key("/kept/a/b/c/d"))));
-        Verdict used = leader.judge(leader.create(session, "/kept/a/new", CreateMode.CONTAINER, 0));
+        ValidationResult used = leader.judge(leader.create(session, "/kept/a/new", CreateMode.CONTAINER, 0));
         assertThat(used).isInstanceOf(Txn.class);
 
-        Verdict reaped = leader.judge(new Request.Reap(List.of("/kept/a/b/c")));
+        ValidationResult reaped = leader.judge(new Request.Reap(List.of("/kept/a/b/c")));
 
         assertThat(((Txn) reaped).changes())
                 .containsExactly(new NodeChange.Deleted("/kept/a/b/c"), new NodeChange.Deleted("/kept/a/b"));
@@ -408,7 +408,7 @@ class ValidatorTest {
         leader.run(new Request.CloseSession(session, false));
 
         assertThat(leader.state.reapable(Long.MAX_VALUE, leader.now, 256)).containsExactlyElementsOf(spent);
-        Verdict reaped = leader.judge(new Request.Reap(spent));
+        ValidationResult reaped = leader.judge(new Request.Reap(spent));
 
         assertThat(((Txn) reaped).changes()).hasSizeBetween(2_000, 2_100);
     }
@@ -424,9 +424,9 @@ class ValidatorTest {
 
         assertThat(leader.state.unusedContainers(leader.now, 10)).isEmpty();
         assertThat(leader.state.unusedContainers(leader.now + 1, 10)).containsExactly("/unused", "/about-to-be-used");
-        assertThat(leader.judge(new Request.Reap(paths))).isEqualTo(new Verdict.Nothing());
+        assertThat(leader.judge(new Request.Reap(paths))).isEqualTo(new ValidationResult.Nothing());
         leader.validator.allowReapingUnusedBefore(leader.now);
-        assertThat(leader.judge(new Request.Reap(paths))).isEqualTo(new Verdict.Nothing());
+        assertThat(leader.judge(new Request.Reap(paths))).isEqualTo(new ValidationResult.Nothing());
         leader.validator.allowReapingUnusedBefore(leader.now + 1);
         assertThat(((Txn) leader.judge(new Request.Reap(paths))).changes())
                 .containsExactly(new NodeChange.Deleted("/unused"));
@@ -442,7 +442,7 @@ class ValidatorTest {
         leader.now++;
         assertThat(leader.state.reapable(Long.MAX_VALUE, leader.now, 10)).containsExactly("/t");
         leader.judge(leader.write(session, commit().update(key("/t"), VALUE)));
-        assertThat(leader.judge(new Request.Reap(List.of("/t")))).isEqualTo(new Verdict.Nothing());
+        assertThat(leader.judge(new Request.Reap(List.of("/t")))).isEqualTo(new ValidationResult.Nothing());
     }
 
     @Test
@@ -521,7 +521,7 @@ class ValidatorTest {
         Request.OpenSession request = leader.openRequest();
         long session = leader.nextIndex();
         assertThat(leader.judge(request)).isInstanceOf(Txn.class);
-        Verdict.Answer first = new Verdict.Answer(session, Result.Done.INSTANCE);
+        ValidationResult.Answer first = new ValidationResult.Answer(session, Result.Done.INSTANCE);
         assertThat(leader.judge(request)).isEqualTo(first);
         leader.applyAll();
         leader.validator = new Validator(leader.state, leader.limits);
@@ -530,7 +530,7 @@ class ValidatorTest {
         assertThat(leader.judge(request)).isInstanceOf(Txn.class);
     }
 
-    private static Result result(Verdict verdict) {
+    private static Result result(ValidationResult verdict) {
         return ((Txn.Write) verdict).result();
     }
 

@@ -37,7 +37,7 @@ class WatchRegistryTest {
 
     @Test
     void removedWatchesAreNotNotified() {
-        Watcher first = watch(1, "/a/b/c", Watch.Scope.ENTRY);
+        RegisteredWatch first = watch(1, "/a/b/c", Watch.Scope.ENTRY);
         watch(2, "/a/b", Watch.Scope.SUBTREE);
         registry.remove(first);
         registry.remove(first);
@@ -56,12 +56,12 @@ class WatchRegistryTest {
         long[] deliveries = new long[1];
         Set<List<NodeChange>> lists = new HashSet<>();
         for (int i = 0; i < 100_000; i++) {
-            many.add(new Watcher(1, Key.of("/prefix"), Watch.Scope.SUBTREE, (changes, index) -> {
+            many.add(new RegisteredWatch(1, Key.of("/prefix"), Watch.Scope.SUBTREE, (changes, index) -> {
                 deliveries[0]++;
                 lists.add(changes);
             }));
         }
-        many.add(new Watcher(2, Key.of("/other"), Watch.Scope.SUBTREE, (changes, index) -> deliveries[0]++));
+        many.add(new RegisteredWatch(2, Key.of("/other"), Watch.Scope.SUBTREE, (changes, index) -> deliveries[0]++));
         many.dispatch(1, deletions("/other/x"));
         assertThat(deliveries[0]).isEqualTo(1);
         many.dispatch(2, deletions("/prefix/x", "/prefix/y"));
@@ -73,18 +73,18 @@ class WatchRegistryTest {
     void watchesCanBeRemovedInAnyOrder() {
         Random random = new Random(5);
         WatchRegistry many = new WatchRegistry();
-        List<Watcher> present = new ArrayList<>();
+        List<RegisteredWatch> present = new ArrayList<>();
         List<Key> asked = new ArrayList<>();
         RandomRequests keys = new RandomRequests(random);
         for (int i = 0; i < 5_000; i++) {
             if (present.isEmpty() || (random.nextInt(5) < 3 && present.size() < 300)) {
                 Key watched = keys.key();
-                Watcher watcher = new Watcher(
+                RegisteredWatch watcher = new RegisteredWatch(
                         random.nextInt(4), watched, Watch.Scope.ENTRY, (changes, index) -> asked.add(watched));
                 many.add(watcher);
                 present.add(watcher);
             } else {
-                Watcher watcher = present.remove(random.nextInt(present.size()));
+                RegisteredWatch watcher = present.remove(random.nextInt(present.size()));
                 many.remove(watcher);
                 assertThat(many.size()).isEqualTo(present.size());
             }
@@ -93,14 +93,14 @@ class WatchRegistryTest {
             many.dispatch(i, deletions(key.toString()));
             assertThat(asked)
                     .containsExactlyElementsOf(present.stream()
-                            .map(Watcher::key)
+                            .map(RegisteredWatch::key)
                             .filter(key::equals)
                             .toList());
         }
     }
 
-    private Watcher watch(int number, String path, Watch.Scope scope) {
-        Watcher watcher = new Watcher(
+    private RegisteredWatch watch(int number, String path, Watch.Scope scope) {
+        RegisteredWatch watcher = new RegisteredWatch(
                 1,
                 Key.of(path),
                 scope,

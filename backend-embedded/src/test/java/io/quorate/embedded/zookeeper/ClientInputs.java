@@ -23,7 +23,7 @@ public final class ClientInputs {
 
     /** Cuts the bytes into frames, however they arrive. The first byte says in which pieces. */
     public static void frames(byte[] input) {
-        FrameReader reader = new FrameReader(PortSettings.MAX_REQUEST_BYTES);
+        ClientFrameReader reader = new ClientFrameReader(PortSettings.MAX_REQUEST_BYTES);
         int piece = input.length == 0 ? 1 : 1 + (input[0] & 0xFF);
         try {
             for (int from = 1; from < input.length; from += piece) {

@@ -29,12 +29,12 @@ final class EventWorkTest {
     private final ServedEnsemble ensemble = new PortServerTest.NoMembers();
     private final InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     private final MemberClients member = new MemberClients(
-            ensemble, PortSettings.DEFAULT, PortResources.of(ensemble), 1, any, new ClientFaults(), Newcomers.LOOPBACK);
-    private final Watches watches = member.watches();
+            ensemble, PortSettings.DEFAULT, PortResources.of(ensemble), 1, any, new ClientFaults(), PendingConnections.LOOPBACK);
+    private final PortWatches watches = member.watches();
     private final Selector selector = Selector.open();
     private final ServerSocketChannel listener = ServerSocketChannel.open().bind(any);
     private final List<SocketChannel> channels = new ArrayList<>();
-    private final Client honest = connect(1).get(0);
+    private final ClientConnection honest = connect(1).get(0);
 
     EventWorkTest() throws IOException {}
 
@@ -49,7 +49,7 @@ final class EventWorkTest {
 
     @Test
     void watchesOnEveryLevelCountAsWork() throws IOException {
-        List<Client> hostile = connect(100);
+        List<ClientConnection> hostile = connect(100);
         for (int depth = 1; depth <= 60; depth++) {
             watchBelow("/a".repeat(depth), hostile);
         }
@@ -63,7 +63,7 @@ final class EventWorkTest {
 
     @Test
     void watchesThatMayNotSeeAChildCountAsWork() throws IOException {
-        List<Client> hostile = connect(500);
+        List<ClientConnection> hostile = connect(500);
         hostile.forEach(client -> watches.watchChildren("/", client));
 
         fire(Collections.nCopies(20_000, new NodeChange.Deleted("/hidden")));
@@ -77,7 +77,7 @@ final class EventWorkTest {
     @Test
     void closingWatchersDoesNotRenewTheLimitOfARound() throws IOException {
         List<NodeChange> changes = new ArrayList<>();
-        List<Client> last = List.of();
+        List<ClientConnection> last = List.of();
         for (int group = 0; group < 10; group++) {
             last = connect(100);
             watchBelow("/" + group, last);
@@ -103,25 +103,25 @@ final class EventWorkTest {
         assertThat(honest.status().traffic().sent()).isEqualTo(2);
     }
 
-    private static long connected(List<Client> clients) {
+    private static long connected(List<ClientConnection> clients) {
         return clients.stream().filter(client -> !client.hasEnded()).count();
     }
 
-    private void watchBelow(String path, List<Client> clients) {
+    private void watchBelow(String path, List<ClientConnection> clients) {
         clients.forEach(client -> watches.tables().get(0).add(path, client, WatchTable.Mode.RECURSIVE));
     }
 
     /** Returns clients that share one socket, which saves open files. */
-    private List<Client> connect(int count) throws IOException {
+    private List<ClientConnection> connect(int count) throws IOException {
         channels.add(SocketChannel.open(listener.getLocalAddress()));
         SocketChannel accepted = listener.accept();
         channels.add(accepted);
         SelectionKey key = accepted.configureBlocking(false).register(selector, SelectionKey.OP_READ);
-        List<Client> clients = new ArrayList<>();
+        List<ClientConnection> clients = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             ClientSocket socket =
                     new ClientSocket(ensemble, PortSettings.DEFAULT, member.resources(), accepted, key, null);
-            clients.add(new Client(member, socket, new Random(i)));
+            clients.add(new ClientConnection(member, socket, new Random(i)));
         }
         return clients;
     }

@@ -35,9 +35,9 @@ final class Actions {
 
     private final Quorate quorate;
 
-    private final Observatory observatory;
+    private final StateCache observatory;
 
-    Actions(Quorate quorate, Observatory observatory) {
+    Actions(Quorate quorate, StateCache observatory) {
         this.quorate = quorate;
         this.observatory = observatory;
     }

@@ -22,15 +22,15 @@ final class Configs extends Section<Configs.Config> {
     private static final Duration LONG = Duration.ofDays(1);
 
     private final Quorate quorate;
-    private final Observatory observatory;
+    private final StateCache observatory;
     private @Nullable History last;
 
     /** A configuration and its instances at one moment. */
     record Config(Content content, Status status) {}
 
-    private record History(String name, long revision, Recent<List<Publication>> publications) {}
+    private record History(String name, long revision, CachedQuery<List<Publication>> publications) {}
 
-    Configs(Quorate quorate, Observatory observatory) {
+    Configs(Quorate quorate, StateCache observatory) {
         super(observatory.configs, observatory.configInstances);
         this.quorate = quorate;
         this.observatory = observatory;
@@ -88,13 +88,13 @@ final class Configs extends Section<Configs.Config> {
     }
 
     private List<Publication> history(String name, long revision) throws InterruptedException {
-        Recent<List<Publication>> publications;
+        CachedQuery<List<Publication>> publications;
         synchronized (this) {
             if (last == null || !last.name().equals(name) || last.revision() != revision) {
                 last = new History(
                         name,
                         revision,
-                        new Recent<>(() -> quorate.configPublisher(name).historyAsync(), LONG));
+                        new CachedQuery<>(() -> quorate.configPublisher(name).historyAsync(), LONG));
             }
             publications = last.publications();
         }

@@ -30,12 +30,12 @@ public final class Inspector implements AutoCloseable {
 
     private final HttpServer server;
     private final RequestThreads threads = new RequestThreads();
-    private final Observatory observatory;
+    private final StateCache observatory;
     private final Site site;
 
     private Inspector(HttpServer server, Quorate quorate, InspectorOptions options) {
         this.server = server;
-        this.observatory = new Observatory(quorate);
+        this.observatory = new StateCache(quorate);
         this.site = new Site(quorate, observatory, server.getAddress().getPort(), options.actions());
     }
 

@@ -17,16 +17,16 @@ abstract class Section<T> {
     /** The most things of one kind in the details of another. */
     static final int MOST = 200;
 
-    private final List<OnDemand<?>> sources;
+    private final List<OnDemandWatch<?>> sources;
 
     /** Creates a section that is complete as soon as its sources have answered. */
-    Section(OnDemand<?>... sources) {
+    Section(OnDemandWatch<?>... sources) {
         this.sources = List.of(sources);
     }
 
     /** Waits until the backend has answered once. */
     void await() throws InterruptedException {
-        for (OnDemand<?> source : sources) {
+        for (OnDemandWatch<?> source : sources) {
             source.await();
         }
     }

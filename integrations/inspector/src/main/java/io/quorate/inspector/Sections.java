@@ -30,7 +30,7 @@ final class Sections {
     private Sections() {}
 
     /** Returns the sections by the names that the page gives them. */
-    static Map<String, Section<?>> of(Quorate quorate, Observatory observatory) {
+    static Map<String, Section<?>> of(Quorate quorate, StateCache observatory) {
         Map<String, Section<?>> sections = new LinkedHashMap<>();
         for (Kind kind : List.of(Kind.LOCK, Kind.READ_WRITE_LOCK, Kind.SEMAPHORE, Kind.LEADERSHIP)) {
             sections.put(kind.name(), new Queues(observatory.queues(kind)));
@@ -47,9 +47,9 @@ final class Sections {
 
     /** A section that shows the states of one source as they are. */
     private abstract static class Watched<T> extends Section<T> {
-        private final OnDemand<T> source;
+        private final OnDemandWatch<T> source;
 
-        Watched(OnDemand<T> source) {
+        Watched(OnDemandWatch<T> source) {
             super(source);
             this.source = source;
         }
@@ -63,7 +63,7 @@ final class Sections {
     /** Locks, semaphores and leaderships. */
     private static final class Queues extends Watched<QueueView> {
 
-        Queues(OnDemand<QueueView> queues) {
+        Queues(OnDemandWatch<QueueView> queues) {
             super(queues);
         }
 
@@ -92,11 +92,11 @@ final class Sections {
         /** How late a run may begin. */
         private static final Duration LATE = Duration.ofSeconds(10);
 
-        private final Observatory observatory;
+        private final StateCache observatory;
 
         record Job(JobSnapshot state, QueueView instances) {}
 
-        Jobs(Observatory observatory) {
+        Jobs(StateCache observatory) {
             super(observatory.jobs, observatory.queues(Kind.JOB));
             this.observatory = observatory;
         }
@@ -164,7 +164,7 @@ final class Sections {
 
     private static final class Shards extends Watched<ShardMap> {
 
-        Shards(Observatory observatory) {
+        Shards(StateCache observatory) {
             super(observatory.shards);
         }
 
@@ -209,7 +209,7 @@ final class Sections {
 
     private static final class Groups extends Watched<GroupSnapshot> {
 
-        Groups(Observatory observatory) {
+        Groups(StateCache observatory) {
             super(observatory.groups);
         }
 
@@ -236,7 +236,7 @@ final class Sections {
 
     private static final class Breakers extends Watched<BreakerSnapshot> {
 
-        Breakers(Observatory observatory) {
+        Breakers(StateCache observatory) {
             super(observatory.breakers);
         }
 
@@ -293,9 +293,9 @@ final class Sections {
         /** More than the transactions that are always on their way. */
         private static final long FAR_BEHIND = 1_000;
 
-        private final Observatory observatory;
+        private final StateCache observatory;
 
-        Members(Observatory observatory) {
+        Members(StateCache observatory) {
             this.observatory = observatory;
         }
 
@@ -337,9 +337,9 @@ final class Sections {
     }
 
     private static final class Sessions extends Section<OpenSession> {
-        private final Observatory observatory;
+        private final StateCache observatory;
 
-        Sessions(Observatory observatory) {
+        Sessions(StateCache observatory) {
             this.observatory = observatory;
         }
 

@@ -49,15 +49,15 @@ final class Site {
 
     private final Set<String> hosts;
     private final String token;
-    private final Facts facts;
+    private final PageQueries facts;
     private final Optional<Actions> actions;
 
-    Site(Quorate quorate, Observatory observatory, int port, boolean actions) {
+    Site(Quorate quorate, StateCache observatory, int port, boolean actions) {
         this.hosts = Set.of("localhost:" + port, "127.0.0.1:" + port, "[::1]:" + port);
         byte[] random = new byte[16];
         new SecureRandom().nextBytes(random);
         this.token = Base64.getUrlEncoder().withoutPadding().encodeToString(random);
-        this.facts = new Facts(quorate, observatory, actions);
+        this.facts = new PageQueries(quorate, observatory, actions);
         this.actions = actions ? Optional.of(new Actions(quorate, observatory)) : Optional.empty();
     }
 

@@ -339,8 +339,8 @@ final class InspectorTest {
         });
         ana.configPublisher("shop").publish(ConfigUpdate.create().set("limit", "5"));
         try (Quorate client = Quorate.open(backend);
-                Observatory observatory = new Observatory(client)) {
-            Facts facts = new Facts(client, observatory, false);
+                StateCache observatory = new StateCache(client)) {
+            PageQueries facts = new PageQueries(client, observatory, false);
             List<String> sections = List.of("LOCK", "JOB", "SHARDS", "GROUP", "CIRCUIT_BREAKER", "CONFIG", "MEMBERS");
             for (String section : sections) {
                 facts.answer(Map.of("section", section, "item", "shop"));
@@ -364,7 +364,7 @@ final class InspectorTest {
         Backend backend = observed((call, result) -> call.startsWith("commit") ? new CompletableFuture<>() : result);
         Quorate.Builder impatient = Quorate.builder().operationTimeout(Duration.ofMillis(100));
         try (Quorate client = impatient.open(backend);
-                Observatory observatory = new Observatory(client)) {
+                StateCache observatory = new StateCache(client)) {
             Actions actions = new Actions(client, observatory);
             for (String action : List.of("run", "pause", "open")) {
                 assertThatThrownBy(() -> actions.act(Map.of(
@@ -429,7 +429,7 @@ final class InspectorTest {
     void requestsOfOtherSitesAreRefused() throws Exception {
         URI other = URI.create(inspector.uri().toString().replace("localhost", "127.0.0.2"));
         assertThat(Site.class.getResource("index.html")).isNotNull();
-        Site site = new Site(ana, new Observatory(ana), 1234, false);
+        Site site = new Site(ana, new StateCache(ana), 1234, false);
         assertThat(site.answer(new Site.Request(
                                 "GET", other, name -> java.util.Optional.of("evil.example:1234"), Bytes.EMPTY))
                         .status())

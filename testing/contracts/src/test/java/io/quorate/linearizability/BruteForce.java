@@ -1,6 +1,6 @@
 package io.quorate.linearizability;
 
-import io.quorate.linearizability.testing.History;
+import io.quorate.linearizability.testing.OperationHistory;
 import io.quorate.linearizability.testing.Model;
 import io.quorate.linearizability.testing.Operation;
 import io.quorate.linearizability.testing.Outcome.Failed;
@@ -16,7 +16,7 @@ final class BruteForce {
 
     private BruteForce() {}
 
-    static <S, I, O> boolean isLinearizable(Model<S, I, O> model, History<I, O> history) {
+    static <S, I, O> boolean isLinearizable(Model<S, I, O> model, OperationHistory<I, O> history) {
         List<Operation<I, O>> operations = history.operations().stream()
                 .filter(operation -> !(operation.outcome() instanceof Failed))
                 .toList();

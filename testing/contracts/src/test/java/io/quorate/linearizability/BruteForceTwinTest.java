@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.linearizability.testing.CheckReport;
 import io.quorate.linearizability.testing.FencedMutex;
-import io.quorate.linearizability.testing.History;
+import io.quorate.linearizability.testing.OperationHistory;
 import io.quorate.linearizability.testing.LinearizabilityChecker;
 import io.quorate.linearizability.testing.Model;
 import io.quorate.linearizability.testing.Operation;
@@ -60,10 +60,10 @@ class BruteForceTwinTest {
         infersAsTheExplicitModel(VersionedStore.transactional(), SmallHistories::transactions);
     }
 
-    private static <I, O> void agrees(Model<?, I, O> model, Function<Random, History<I, O>> histories) {
+    private static <I, O> void agrees(Model<?, I, O> model, Function<Random, OperationHistory<I, O>> histories) {
         int linearizable = 0;
         for (int seed = 0; seed < CASES; seed++) {
-            History<I, O> history = histories.apply(new Random(seed));
+            OperationHistory<I, O> history = histories.apply(new Random(seed));
             boolean expected = BruteForce.isLinearizable(model, history);
             CheckReport<I, O> report = LinearizabilityChecker.of(model).check(history);
             assertThat(report.verdict())
@@ -78,9 +78,9 @@ class BruteForceTwinTest {
     }
 
     private static void infersAsTheExplicitModel(
-            Model<?, Input, Output> model, Function<Random, History<Input, Output>> histories) {
+            Model<?, Input, Output> model, Function<Random, OperationHistory<Input, Output>> histories) {
         for (int seed = 0; seed < CASES; seed++) {
-            History<Input, Output> history = histories.apply(new Random(seed));
+            OperationHistory<Input, Output> history = histories.apply(new Random(seed));
             boolean expected = BruteForce.isLinearizable(new ExplicitStoreModel(largestRevision(history)), history);
             CheckReport<Input, Output> report = LinearizabilityChecker.of(model).check(history);
             assertThat(report.verdict())
@@ -94,7 +94,7 @@ class BruteForceTwinTest {
     }
 
     /** Large enough for all lost writes to come after everything that was seen or expected. */
-    private static long largestRevision(History<Input, Output> history) {
+    private static long largestRevision(OperationHistory<Input, Output> history) {
         long largest = 5;
         for (Operation<Input, Output> operation : history.operations()) {
             largest += operation.outcome() instanceof Unknown ? 1 : 0;

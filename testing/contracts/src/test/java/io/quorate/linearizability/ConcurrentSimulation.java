@@ -1,6 +1,6 @@
 package io.quorate.linearizability;
 
-import io.quorate.linearizability.testing.History;
+import io.quorate.linearizability.testing.OperationHistory;
 import io.quorate.linearizability.testing.Operation;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +41,7 @@ final class ConcurrentSimulation<I, O> {
         this.object = object;
     }
 
-    History<I, O> run(int size) {
+    OperationHistory<I, O> run(int size) {
         List<@Nullable Pending> running = new ArrayList<>();
         for (int i = 0; i < clients; i++) {
             running.add(null);
@@ -67,7 +67,7 @@ final class ConcurrentSimulation<I, O> {
                 abandon(pending, running);
             }
         }
-        return History.of(operations);
+        return OperationHistory.of(operations);
     }
 
     private void apply(Pending pending) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.linearizability.testing.FencedMutex;
-import io.quorate.linearizability.testing.History;
+import io.quorate.linearizability.testing.OperationHistory;
 import io.quorate.linearizability.testing.HistoryFormat;
 import io.quorate.linearizability.testing.HistoryRecorder;
 import io.quorate.linearizability.testing.HistoryRecorder.Invocation;
@@ -65,7 +65,7 @@ class HistoryTest {
     void historyAlreadyTakenDoesNotChange() {
         HistoryRecorder<SequenceCounter.Input, Long> recorder = HistoryRecorder.counting();
         Invocation<SequenceCounter.Input, Long> call = recorder.call(1, new Next("c"));
-        History<SequenceCounter.Input, Long> before = recorder.history();
+        OperationHistory<SequenceCounter.Input, Long> before = recorder.history();
         call.returned(1L);
         assertThat(before.operations().get(0).outcome()).isInstanceOf(Outcome.Unknown.class);
         assertThat(recorder.history().operations().get(0).outcome()).isInstanceOf(Outcome.Returned.class);
@@ -85,7 +85,7 @@ class HistoryTest {
     void operationsAreOrderedByTheirCalls() {
         Operation<SequenceCounter.Input, Long> early = Operation.returned(1, 1, 9, new Next("c"), 1L);
         Operation<SequenceCounter.Input, Long> late = Operation.returned(2, 2, 3, new Next("c"), 2L);
-        assertThat(History.of(late, early).operations()).containsExactly(early, late);
+        assertThat(OperationHistory.of(late, early).operations()).containsExactly(early, late);
     }
 
     @Test
@@ -112,7 +112,7 @@ class HistoryTest {
     @Test
     void anyTextSurvivesItsFile(@TempDir Path directory) throws IOException {
         String odd = "a b\tc\nd\r \"e\" \\s -> unknown\u0000\u007f7 ü \uD83D\uDE00 failed";
-        History<Input, Output> history = History.of(
+        OperationHistory<Input, Output> history = OperationHistory.of(
                 Operation.unknown(1, 1, new Create(odd, odd)),
                 Operation.failed(1, 1, 2, new Create("", null)),
                 Operation.returned(
@@ -152,7 +152,7 @@ class HistoryTest {
         }
     }
 
-    private static <I, O> void survives(HistoryFormat<I, O> format, History<I, O> history, Path file)
+    private static <I, O> void survives(HistoryFormat<I, O> format, OperationHistory<I, O> history, Path file)
             throws IOException {
         format.write(history, file);
         assertThat(format.read(file)).isEqualTo(history);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.linearizability.testing.CheckReport;
-import io.quorate.linearizability.testing.History;
+import io.quorate.linearizability.testing.OperationHistory;
 import io.quorate.linearizability.testing.LinearizabilityChecker;
 import io.quorate.linearizability.testing.Model;
 import io.quorate.linearizability.testing.Operation;
@@ -36,7 +36,7 @@ class LinearizabilityCheckerTest {
 
     @Test
     void exhaustedStepLimitIsUnknownAndNeverASuccess() {
-        History<SequenceCounter.Input, Long> hard = duplicateAmongConcurrent(12);
+        OperationHistory<SequenceCounter.Input, Long> hard = duplicateAmongConcurrent(12);
         LinearizabilityChecker<SequenceCounter.Input, Long> checker =
                 LinearizabilityChecker.of(SequenceCounter.model()).withStepLimit(10);
         CheckReport<SequenceCounter.Input, Long> report = checker.check(hard);
@@ -49,7 +49,7 @@ class LinearizabilityCheckerTest {
 
     @Test
     void exhaustedStepLimitOfALinearizableHistoryIsUnknownToo() {
-        History<Input, Output> history = VersionedStore.format().parse("""
+        OperationHistory<Input, Output> history = VersionedStore.format().parse("""
                 1 [1, 2] create "k" "a" -> committed 1
                 1 [3, 4] get "k" -> found "a" 1 1
                 """);
@@ -64,7 +64,7 @@ class LinearizabilityCheckerTest {
         operations.add(Operation.returned(1, 1, 2, new Next("wrong"), 7L));
         CheckReport<SequenceCounter.Input, Long> report = LinearizabilityChecker.of(SequenceCounter.model())
                 .withStepLimit(10)
-                .check(History.of(operations));
+                .check(OperationHistory.of(operations));
         assertThat(report.verdict()).isEqualTo(Verdict.NOT_LINEARIZABLE);
         assertThat(report.first(Verdict.UNKNOWN)).isPresent();
     }
@@ -83,7 +83,7 @@ class LinearizabilityCheckerTest {
         }
         operations.add(Operation.returned(11, 3, 4, "sum", 5));
         CheckReport<String, Integer> report =
-                LinearizabilityChecker.of(new SilentAdder()).check(History.of(operations));
+                LinearizabilityChecker.of(new SilentAdder()).check(OperationHistory.of(operations));
         assertThat(report.verdict()).isEqualTo(Verdict.NOT_LINEARIZABLE);
         assertThat(report.steps()).isLessThan(20_000);
     }
@@ -97,7 +97,7 @@ class LinearizabilityCheckerTest {
         }
         operations.add(Operation.returned(30, 3, 4, new Next("c"), 2L));
         CheckReport<SequenceCounter.Input, Long> report =
-                LinearizabilityChecker.of(SequenceCounter.model()).check(History.of(operations));
+                LinearizabilityChecker.of(SequenceCounter.model()).check(OperationHistory.of(operations));
         assertThat(report.verdict()).isEqualTo(Verdict.NOT_LINEARIZABLE);
         assertThat(report.steps()).isEqualTo(31);
     }
@@ -105,7 +105,7 @@ class LinearizabilityCheckerTest {
     @Test
     void longHistoriesOfOneKeyTakeFewSteps() {
         for (int seed = 0; seed < 20; seed++) {
-            History<Input, Output> history = new StoreWorkload(new Random(seed), "k").registers(1_000, 8, 0.02);
+            OperationHistory<Input, Output> history = new StoreWorkload(new Random(seed), "k").registers(1_000, 8, 0.02);
             CheckReport<Input, Output> report = registers.withStepLimit(100_000).check(history);
             assertThat(report.verdict()).as("seed %d: %s", seed, report).isEqualTo(Verdict.LINEARIZABLE);
         }
@@ -114,7 +114,7 @@ class LinearizabilityCheckerTest {
     @Test
     void transactionalHistoriesOfSixtyOperationsTakeFewSteps() {
         for (int seed = 0; seed < 200; seed++) {
-            History<Input, Output> history =
+            OperationHistory<Input, Output> history =
                     new StoreWorkload(new Random(seed), "a", "b", "c").transactions(60, 5, 0.05);
             CheckReport<Input, Output> report = LinearizabilityChecker.of(VersionedStore.transactional())
                     .withStepLimit(100_000)
@@ -160,20 +160,20 @@ class LinearizabilityCheckerTest {
     }
 
     /** Concurrent draws of 1..n where n-1 was handed out twice: only an exhaustive search can tell. */
-    private static History<SequenceCounter.Input, Long> duplicateAmongConcurrent(int n) {
+    private static OperationHistory<SequenceCounter.Input, Long> duplicateAmongConcurrent(int n) {
         List<Operation<SequenceCounter.Input, Long>> operations = new ArrayList<>();
         for (int i = 1; i <= n; i++) {
             operations.add(Operation.returned(i, 1, 2, new Next("c"), (long) Math.min(i, n - 1)));
         }
-        return History.of(operations);
+        return OperationHistory.of(operations);
     }
 
-    private static History<String, Integer> tosses(int... sides) {
+    private static OperationHistory<String, Integer> tosses(int... sides) {
         List<Operation<String, Integer>> operations = new ArrayList<>();
         for (int i = 0; i < sides.length; i++) {
             operations.add(Operation.returned(1, 2L * i, 2L * i + 1, "look", sides[i]));
         }
-        return History.of(operations);
+        return OperationHistory.of(operations);
     }
 
     /** A sum whose additions answer nothing that would fix their order. */

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.linearizability.StoreMutation.Case;
 import io.quorate.linearizability.testing.CheckReport;
-import io.quorate.linearizability.testing.History;
+import io.quorate.linearizability.testing.OperationHistory;
 import io.quorate.linearizability.testing.LinearizabilityChecker;
 import io.quorate.linearizability.testing.Verdict;
 import io.quorate.linearizability.testing.VersionedStore;
@@ -60,7 +60,7 @@ class MutatedHistoriesTest {
             assertThat(seed)
                     .as("seeds tried to find %d places for the mutation", CASES)
                     .isLessThan(2 * CASES);
-            Optional<History<Input, Output>> mutated = mutation.apply(given(seed, size));
+            Optional<OperationHistory<Input, Output>> mutated = mutation.apply(given(seed, size));
             if (mutated.isPresent()) {
                 CheckReport<Input, Output> report = checker.check(mutated.get());
                 assertThat(report.verdict()).as("seed %d: %s", seed, report).isEqualTo(Verdict.NOT_LINEARIZABLE);
@@ -72,7 +72,7 @@ class MutatedHistoriesTest {
     private static Case given(long seed, int size) {
         Random random = new Random(seed);
         StoreWorkload workload = new StoreWorkload(random, "k");
-        History<Input, Output> history = workload.registers(size, 3 + random.nextInt(6), 0.04);
+        OperationHistory<Input, Output> history = workload.registers(size, 3 + random.nextInt(6), 0.04);
         return new Case(history, workload.written(), random);
     }
 }

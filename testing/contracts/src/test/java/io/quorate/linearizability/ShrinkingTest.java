@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.linearizability.StoreMutation.Case;
-import io.quorate.linearizability.testing.History;
+import io.quorate.linearizability.testing.OperationHistory;
 import io.quorate.linearizability.testing.LinearizabilityChecker;
 import io.quorate.linearizability.testing.Operation;
 import io.quorate.linearizability.testing.Verdict;
@@ -22,7 +22,7 @@ class ShrinkingTest {
 
     @Test
     void otherObjectsAndOperationsThatDoNotMatterAreRemoved() {
-        History<Input, Output> shrunk = checker.shrink(VersionedStore.format().parse("""
+        OperationHistory<Input, Output> shrunk = checker.shrink(VersionedStore.format().parse("""
                 1 [1, 2] create "k" "a" -> committed 1
                 9 [1, 2] create "other" "x" -> committed 2
                 4 [1, -] get "k" unknown
@@ -41,19 +41,19 @@ class ShrinkingTest {
 
     @Test
     void writeWhoseValueWasReadIsNotRemovedToMakeTheReadWrong() {
-        History<Input, Output> history = VersionedStore.format().parse("""
+        OperationHistory<Input, Output> history = VersionedStore.format().parse("""
                 1 [1, 2] create "k" "a" -> committed 1
                 1 [3, 4] get "k" -> found "a" 1 1
                 1 [5, 6] get "k" -> absent
                 """);
-        History<Input, Output> shrunk = checker.shrink(history);
+        OperationHistory<Input, Output> shrunk = checker.shrink(history);
         assertThat(shrunk.operations()).contains(history.operations().get(2));
         assertThat(shrunk.size()).isEqualTo(2);
     }
 
     @Test
     void linearizableHistoryIsNotShrunk() {
-        History<Input, Output> fine = VersionedStore.format().parse("1 [1, 2] get \"k\" -> absent");
+        OperationHistory<Input, Output> fine = VersionedStore.format().parse("1 [1, 2] get \"k\" -> absent");
         assertThatThrownBy(() -> checker.shrink(fine)).isInstanceOf(IllegalArgumentException.class);
     }
 
@@ -62,14 +62,14 @@ class ShrinkingTest {
     void removedOperationsDoNotExplainTheRemainingOnes() {
         int shrunkCases = 0;
         for (int seed = 0; seed < 1_500; seed++) {
-            History<Input, Output> history = SmallHistories.register(new Random(seed));
+            OperationHistory<Input, Output> history = SmallHistories.register(new Random(seed));
             if (checker.check(history).verdict() == Verdict.NOT_LINEARIZABLE) {
-                History<Input, Output> shrunk = checker.shrink(history);
+                OperationHistory<Input, Output> shrunk = checker.shrink(history);
                 List<Operation<Input, Output>> all = new ArrayList<>(history.operations());
                 shrunk.operations().forEach(all::remove);
                 all.replaceAll(removed -> Operation.unknown(removed.client(), removed.callTime(), removed.input()));
                 all.addAll(shrunk.operations());
-                assertThat(BruteForce.isLinearizable(VersionedStore.registers(), History.of(all)))
+                assertThat(BruteForce.isLinearizable(VersionedStore.registers(), OperationHistory.of(all)))
                         .as("seed %d:%n%s%nshrunk:%n%s", seed, history, shrunk)
                         .isFalse();
                 shrunkCases += shrunk.size() < history.size() ? 1 : 0;
@@ -85,9 +85,9 @@ class ShrinkingTest {
             Random random = new Random(seed);
             StoreWorkload workload = new StoreWorkload(random, "k");
             Case given = new Case(workload.registers(100, 5, 0.04), workload.written(), random);
-            History<Input, Output> mutated =
+            OperationHistory<Input, Output> mutated =
                     StoreMutation.READ_IS_STALE.apply(given).orElseThrow();
-            History<Input, Output> shrunk = checker.shrink(mutated);
+            OperationHistory<Input, Output> shrunk = checker.shrink(mutated);
             assertThat(checker.check(shrunk).verdict()).isEqualTo(Verdict.NOT_LINEARIZABLE);
             assertThat(shrunk.size()).as("seed %d:%n%s", seed, shrunk).isLessThanOrEqualTo(4);
             total += shrunk.size();

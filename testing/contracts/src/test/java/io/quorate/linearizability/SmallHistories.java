@@ -7,7 +7,7 @@ import io.quorate.linearizability.testing.FencedMutex.Busy;
 import io.quorate.linearizability.testing.FencedMutex.NotHeld;
 import io.quorate.linearizability.testing.FencedMutex.Release;
 import io.quorate.linearizability.testing.FencedMutex.Released;
-import io.quorate.linearizability.testing.History;
+import io.quorate.linearizability.testing.OperationHistory;
 import io.quorate.linearizability.testing.Operation;
 import io.quorate.linearizability.testing.Outcome;
 import io.quorate.linearizability.testing.Outcome.Returned;
@@ -28,15 +28,15 @@ final class SmallHistories {
 
     private SmallHistories() {}
 
-    static History<VersionedStore.Input, VersionedStore.Output> register(Random random) {
+    static OperationHistory<VersionedStore.Input, VersionedStore.Output> register(Random random) {
         return spoil(random, new StoreWorkload(random, "k").registers(size(random), 3, LOST_REPLIES));
     }
 
-    static History<VersionedStore.Input, VersionedStore.Output> transactions(Random random) {
+    static OperationHistory<VersionedStore.Input, VersionedStore.Output> transactions(Random random) {
         return spoil(random, new StoreWorkload(random, "a", "b").transactions(size(random), 3, LOST_REPLIES));
     }
 
-    static History<SequenceCounter.Input, Long> counter(Random random) {
+    static OperationHistory<SequenceCounter.Input, Long> counter(Random random) {
         AtomicLong counter = new AtomicLong();
         return spoil(
                 random,
@@ -53,7 +53,7 @@ final class SmallHistories {
                         .run(size(random)));
     }
 
-    static History<FencedMutex.Input, FencedMutex.Output> mutex(Random random) {
+    static OperationHistory<FencedMutex.Input, FencedMutex.Output> mutex(Random random) {
         PlainMutex mutex = new PlainMutex();
         return spoil(
                 random,
@@ -72,7 +72,7 @@ final class SmallHistories {
         return 3 + random.nextInt(5);
     }
 
-    private static <I, O> History<I, O> spoil(Random random, History<I, O> history) {
+    private static <I, O> OperationHistory<I, O> spoil(Random random, OperationHistory<I, O> history) {
         List<Operation<I, O>> operations = new ArrayList<>(history.operations());
         for (int times = random.nextInt(6); times > 0; times--) {
             int i = random.nextInt(operations.size());
@@ -87,7 +87,7 @@ final class SmallHistories {
                 break;
             }
         }
-        return History.of(operations);
+        return OperationHistory.of(operations);
     }
 
     private static <I, O> void swapOutputs(List<Operation<I, O>> operations, int i, int j) {

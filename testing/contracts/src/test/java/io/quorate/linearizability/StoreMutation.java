@@ -1,6 +1,6 @@
 package io.quorate.linearizability;
 
-import io.quorate.linearizability.testing.History;
+import io.quorate.linearizability.testing.OperationHistory;
 import io.quorate.linearizability.testing.Operation;
 import io.quorate.linearizability.testing.Outcome.Returned;
 import io.quorate.linearizability.testing.Outcome.Unknown;
@@ -30,7 +30,7 @@ enum StoreMutation {
     /** The value of a revision is that of the one write that answered the revision. */
     READ_VALUE_SWAPPED {
         @Override
-        Optional<History<Input, Output>> apply(Case given) {
+        Optional<OperationHistory<Input, Output>> apply(Case given) {
             return given.pair((write, read) -> given.reads(read, write)).map(pair -> {
                 Found found = (Found) output(pair.second);
                 Output wrong = new Found("other than " + found.value(), found.createRevision(), found.modRevision());
@@ -42,7 +42,7 @@ enum StoreMutation {
     /** A read cannot return an entry when a later write returned before the read was called. */
     READ_IS_STALE {
         @Override
-        Optional<History<Input, Output>> apply(Case given) {
+        Optional<OperationHistory<Input, Output>> apply(Case given) {
             return given.pair((newer, read) -> isRead(read)
                             && newer.returnTime() < read.callTime()
                             && given.olderEntry(revision(newer)).isPresent())
@@ -57,7 +57,7 @@ enum StoreMutation {
     /** A read cannot return before the write that it shows was called. */
     READ_SHIFTED_BEFORE_ITS_WRITE {
         @Override
-        Optional<History<Input, Output>> apply(Case given) {
+        Optional<OperationHistory<Input, Output>> apply(Case given) {
             return given.pair((write, read) -> given.reads(read, write)).map(pair -> {
                 long end = pair.first.callTime() - 1;
                 return given.replace(pair.second, move(pair.second, end - 2, end));
@@ -68,7 +68,7 @@ enum StoreMutation {
     /** A write cannot be called after a read that shows it returned. */
     WRITE_SHIFTED_BEHIND_ITS_READ {
         @Override
-        Optional<History<Input, Output>> apply(Case given) {
+        Optional<OperationHistory<Input, Output>> apply(Case given) {
             return given.pair((write, read) -> given.reads(read, write)).map(pair -> {
                 long start = pair.second.returnTime() + 1;
                 return given.replace(pair.first, move(pair.first, start, start + 3));
@@ -81,7 +81,7 @@ enum StoreMutation {
      */
     EFFECT_APPLIED_TWICE {
         @Override
-        Optional<History<Input, Output>> apply(Case given) {
+        Optional<OperationHistory<Input, Output>> apply(Case given) {
             return given.pair((later, read) -> isRead(read)
                             && output(read) instanceof Found found
                             && found.modRevision() < revision(later))
@@ -98,7 +98,7 @@ enum StoreMutation {
     /** A read cannot show a revision that no write has, nor could have had. */
     ACKNOWLEDGED_WRITE_DROPPED {
         @Override
-        Optional<History<Input, Output>> apply(Case given) {
+        Optional<OperationHistory<Input, Output>> apply(Case given) {
             return given.pair((write, read) -> given.reads(read, write)).map(pair -> given.without(pair.first));
         }
     },
@@ -106,7 +106,7 @@ enum StoreMutation {
     /** Of two updates that expect the same revision, one is refused. */
     UPDATE_LOST {
         @Override
-        Optional<History<Input, Output>> apply(Case given) {
+        Optional<OperationHistory<Input, Output>> apply(Case given) {
             return given.pair((first, second) -> first.equals(second)
                             && first.input() instanceof Update update
                             && update.expected() != VersionedStore.ANY)
@@ -124,7 +124,7 @@ enum StoreMutation {
     };
 
     /** The mutated history, or empty if {@code given} offers no place for it. */
-    abstract Optional<History<Input, Output>> apply(Case given);
+    abstract Optional<OperationHistory<Input, Output>> apply(Case given);
 
     private static boolean isRead(Operation<Input, Output> operation) {
         return operation.input() instanceof Get && operation.outcome() instanceof Returned;
@@ -151,7 +151,7 @@ enum StoreMutation {
     record Pair(Operation<Input, Output> first, Operation<Input, Output> second) {}
 
     /** A linearizable history of one key, with the truth about it. */
-    record Case(History<Input, Output> history, Map<Long, Found> written, Random random) {
+    record Case(OperationHistory<Input, Output> history, Map<Long, Found> written, Random random) {
 
         /** A random pair of a successful write and an operation that returned. */
         Optional<Pair> pair(BiPredicate<Operation<Input, Output>, Operation<Input, Output>> wanted) {
@@ -189,23 +189,23 @@ enum StoreMutation {
             return written.keySet().stream().mapToLong(Long::longValue).max().orElse(0) + 1_000;
         }
 
-        History<Input, Output> replace(Operation<Input, Output> old, Operation<Input, Output> changed) {
+        OperationHistory<Input, Output> replace(Operation<Input, Output> old, Operation<Input, Output> changed) {
             List<Operation<Input, Output>> operations =
                     new ArrayList<>(without(old).operations());
             operations.add(changed);
-            return History.of(operations);
+            return OperationHistory.of(operations);
         }
 
-        History<Input, Output> with(Operation<Input, Output> added) {
+        OperationHistory<Input, Output> with(Operation<Input, Output> added) {
             List<Operation<Input, Output>> operations = new ArrayList<>(history.operations());
             operations.add(added);
-            return History.of(operations);
+            return OperationHistory.of(operations);
         }
 
-        History<Input, Output> without(Operation<Input, Output> dropped) {
+        OperationHistory<Input, Output> without(Operation<Input, Output> dropped) {
             List<Operation<Input, Output>> operations = new ArrayList<>(history.operations());
             operations.removeIf(operation -> operation.equals(dropped));
-            return History.of(operations);
+            return OperationHistory.of(operations);
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.quorate.linearizability;
 
-import io.quorate.linearizability.testing.History;
+import io.quorate.linearizability.testing.OperationHistory;
 import io.quorate.linearizability.testing.VersionedStore;
 import io.quorate.linearizability.testing.VersionedStore.Commit;
 import io.quorate.linearizability.testing.VersionedStore.Create;
@@ -35,11 +35,11 @@ final class StoreWorkload {
         this.keys = List.of(keys);
     }
 
-    History<Input, Output> registers(int size, int clients, double lostReplies) {
+    OperationHistory<Input, Output> registers(int size, int clients, double lostReplies) {
         return new ConcurrentSimulation<>(random, clients, lostReplies, this::single, this::apply).run(size);
     }
 
-    History<Input, Output> transactions(int size, int clients, double lostReplies) {
+    OperationHistory<Input, Output> transactions(int size, int clients, double lostReplies) {
         return new ConcurrentSimulation<>(random, clients, lostReplies, this::any, this::apply).run(size);
     }
 

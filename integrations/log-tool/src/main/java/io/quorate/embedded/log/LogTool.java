@@ -283,7 +283,7 @@ public final class LogTool {
 
     private int salvage(Disk disk) throws IOException {
         Salvage.Kept kept = new Salvage(disk, LIMITS).run(newIncarnation);
-        Snapshot snapshot = kept.snapshot();
+        SnapshotInfo snapshot = kept.snapshot();
         say("kept " + (snapshot == null ? "no snapshot" : "the snapshot at record " + snapshot.lastIndex())
                 + " and " + (kept.end().index() - kept.firstIndex() + 1) + " records after it, up to record "
                 + kept.end().index() + "; incarnation "

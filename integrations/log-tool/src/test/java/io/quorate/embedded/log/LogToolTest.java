@@ -82,7 +82,7 @@ class LogToolTest {
 
     @Test
     void damageIsLocatedAndTheRecordsBeforeItAreSalvaged() throws IOException {
-        damage(Names.segment(1), 700 + RecordCodec.sizeOf(200));
+        damage(Names.segment(1), 700 + LogRecordCodec.sizeOf(200));
         assertThat(run("check", directory.toString())).isEqualTo(LogTool.DAMAGED);
         assertThat(output()).contains("DAMAGED", Names.segment(1), "at byte 768, record 2");
         Map<Path, FileTime> before = times();
@@ -94,8 +94,8 @@ class LogToolTest {
         assertThat(run("check", directory.toString())).isEqualTo(LogTool.OK);
         MemberStorage salvaged = open();
         assertThat(salvaged.mayVote()).as("as a single member").isTrue();
-        assertThat(salvaged.meta().standing()).isEqualTo(Standing.SALVAGED);
-        assertThat(salvaged.newestSnapshot()).map(Snapshot::lastIndex).contains(20L);
+        assertThat(salvaged.meta().standing()).isEqualTo(VotingStatus.SALVAGED);
+        assertThat(salvaged.newestSnapshot()).map(SnapshotInfo::lastIndex).contains(20L);
         StoppedMember.write(salvaged, 2, 3, 10);
         salvaged.close();
         try (Stream<Path> files = Files.list(directory)) {

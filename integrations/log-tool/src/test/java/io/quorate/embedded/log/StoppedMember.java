@@ -20,8 +20,8 @@ final class StoppedMember {
     static void create(Path directory) throws IOException {
         try (MemberStorage storage = open(directory)) {
             write(storage, 1, 60, 200);
-            Snapshot snapshot = new Snapshot(storage.log().pointAt(20), 7);
-            try (SnapshotWriter writer = storage.beginSnapshot(snapshot)) {
+            SnapshotInfo snapshot = new SnapshotInfo(storage.log().pointAt(20), 7);
+            try (SnapshotFileWriter writer = storage.beginSnapshot(snapshot)) {
                 writer.write(new byte[1000]);
                 writer.finish();
                 storage.publish(writer);

@@ -1,6 +1,6 @@
 package io.quorate.linearizability.testing;
 
-import io.quorate.linearizability.testing.Event.Presence;
+import io.quorate.linearizability.testing.HistoryEvent.Presence;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -14,35 +14,35 @@ import org.jspecify.annotations.Nullable;
  */
 final class EventList<I, O> {
 
-    private @Nullable Event<I, O> first;
+    private @Nullable HistoryEvent<I, O> first;
     private int operationCount;
     private int pendingReturns;
 
     EventList(List<Operation<I, O>> operations, List<Operation<I, O>> removed) {
-        List<Event<I, O>> events = new ArrayList<>();
+        List<HistoryEvent<I, O>> events = new ArrayList<>();
         for (Operation<I, O> operation : operations) {
             boolean unknown = operation.outcome() instanceof Outcome.Unknown;
             add(events, operation, unknown ? Presence.OPTIONAL : Presence.REQUIRED);
         }
         removed.forEach(operation -> add(events, operation, Presence.REMOVED));
-        events.sort(Comparator.<Event<I, O>>comparingLong(Event::time)
+        events.sort(Comparator.<HistoryEvent<I, O>>comparingLong(HistoryEvent::time)
                 .thenComparing(event -> !event.isCall)
                 .thenComparing(event -> event.index));
         link(events);
     }
 
-    private void add(List<Event<I, O>> events, Operation<I, O> operation, Presence presence) {
+    private void add(List<HistoryEvent<I, O>> events, Operation<I, O> operation, Presence presence) {
         int index = operationCount++;
-        Event<I, O> call = new Event<>(operation, index, presence, true);
+        HistoryEvent<I, O> call = new HistoryEvent<>(operation, index, presence, true);
         events.add(call);
         if (presence == Presence.REQUIRED) {
-            call.matchingReturn = new Event<>(operation, index, presence, false);
+            call.matchingReturn = new HistoryEvent<>(operation, index, presence, false);
             events.add(call.matchingReturn);
             pendingReturns++;
         }
     }
 
-    private void link(List<Event<I, O>> events) {
+    private void link(List<HistoryEvent<I, O>> events) {
         for (int i = events.size() - 1; i >= 0; i--) {
             insert(events.get(i), null, first);
         }
@@ -59,10 +59,10 @@ final class EventList<I, O> {
      * <p>Those that must take effect come first: an effect that nobody acknowledged is assumed only where nothing else
      * explains what was seen.
      */
-    List<Event<I, O>> candidates() {
-        List<Event<I, O>> required = new ArrayList<>();
-        List<Event<I, O>> others = new ArrayList<>();
-        for (Event<I, O> event = first; event != null && event.isCall; event = event.next) {
+    List<HistoryEvent<I, O>> candidates() {
+        List<HistoryEvent<I, O>> required = new ArrayList<>();
+        List<HistoryEvent<I, O>> others = new ArrayList<>();
+        for (HistoryEvent<I, O> event = first; event != null && event.isCall; event = event.next) {
             if (event.presence == Presence.REQUIRED) {
                 required.add(event);
             } else {
@@ -74,7 +74,7 @@ final class EventList<I, O> {
     }
 
     /** Takes a call and its return out of the list. */
-    void lift(Event<I, O> call) {
+    void lift(HistoryEvent<I, O> call) {
         remove(call);
         if (call.matchingReturn != null) {
             remove(call.matchingReturn);
@@ -83,7 +83,7 @@ final class EventList<I, O> {
     }
 
     /** Undoes the latest {@link #lift} that was not undone, which has to be that of {@code call}. */
-    void unlift(Event<I, O> call) {
+    void unlift(HistoryEvent<I, O> call) {
         if (call.matchingReturn != null) {
             insert(call.matchingReturn, call.matchingReturn.previous, call.matchingReturn.next);
             pendingReturns++;
@@ -91,7 +91,7 @@ final class EventList<I, O> {
         insert(call, call.previous, call.next);
     }
 
-    private void remove(Event<I, O> event) {
+    private void remove(HistoryEvent<I, O> event) {
         if (event.previous == null) {
             first = event.next;
         } else {
@@ -102,7 +102,7 @@ final class EventList<I, O> {
         }
     }
 
-    private void insert(Event<I, O> event, @Nullable Event<I, O> previous, @Nullable Event<I, O> next) {
+    private void insert(HistoryEvent<I, O> event, @Nullable HistoryEvent<I, O> previous, @Nullable HistoryEvent<I, O> next) {
         event.previous = previous;
         event.next = next;
         if (previous == null) {

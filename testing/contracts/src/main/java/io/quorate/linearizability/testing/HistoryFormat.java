@@ -28,7 +28,7 @@ public record HistoryFormat<I, O>(Function<String, ? extends I> parseInput, Func
     private static final String FAILED = " failed";
 
     /** The history as text that {@link #parse} reads. */
-    public String format(History<I, O> history) {
+    public String format(OperationHistory<I, O> history) {
         return history + "\n";
     }
 
@@ -37,16 +37,16 @@ public record HistoryFormat<I, O>(Function<String, ? extends I> parseInput, Func
      *
      * @throws IllegalArgumentException if a line is malformed; the message names it
      */
-    public History<I, O> parse(String text) {
+    public OperationHistory<I, O> parse(String text) {
         List<Operation<I, O>> operations = text.lines()
                 .filter(line -> !line.isBlank() && !line.startsWith("#"))
                 .map(this::parseLine)
                 .toList();
-        return History.of(operations);
+        return OperationHistory.of(operations);
     }
 
     /** Writes {@code history} to {@code file}, as UTF-8, replacing what was there. */
-    public void write(History<I, O> history, Path file) throws IOException {
+    public void write(OperationHistory<I, O> history, Path file) throws IOException {
         Files.writeString(file, format(history));
     }
 
@@ -55,7 +55,7 @@ public record HistoryFormat<I, O>(Function<String, ? extends I> parseInput, Func
      *
      * @throws IllegalArgumentException if a line is malformed; the message names it
      */
-    public History<I, O> read(Path file) throws IOException {
+    public OperationHistory<I, O> read(Path file) throws IOException {
         return parse(Files.readString(file));
     }
 

@@ -59,12 +59,12 @@ public final class HistoryRecorder<I, O> {
     }
 
     /** Returns the operations recorded so far. Those that still run count as unknown. */
-    public History<I, O> history() {
+    public OperationHistory<I, O> history() {
         List<Operation<I, O>> operations = new ArrayList<>();
         for (Invocation<I, O> invocation : invocations) {
             operations.add(invocation.operation());
         }
-        return History.of(operations);
+        return OperationHistory.of(operations);
     }
 
     /**

@@ -19,13 +19,13 @@ final class HistoryShrinker<S, I, O> {
     private List<Operation<I, O>> kept;
     private List<Operation<I, O>> removed = List.of();
 
-    HistoryShrinker(Model<S, I, O> model, History<I, O> failing, long stepLimit) {
+    HistoryShrinker(Model<S, I, O> model, OperationHistory<I, O> failing, long stepLimit) {
         this.model = model;
         this.stepLimit = stepLimit;
         this.kept = failing.operations();
     }
 
-    History<I, O> shrink() {
+    OperationHistory<I, O> shrink() {
         for (int client : kept.stream().mapToInt(Operation::client).distinct().toArray()) {
             remove(kept.stream()
                     .filter(operation -> operation.client() == client)
@@ -38,7 +38,7 @@ final class HistoryShrinker<S, I, O> {
                 removeBatches(batch);
             }
         } while (kept.size() < before);
-        return History.of(kept);
+        return OperationHistory.of(kept);
     }
 
     /** From the end, because what happened after the failure goes most easily. */

@@ -52,7 +52,7 @@ public final class LinearizabilityChecker<I, O> {
     }
 
     /** Checks every object of {@code history}. */
-    public CheckReport<I, O> check(History<I, O> history) {
+    public CheckReport<I, O> check(OperationHistory<I, O> history) {
         List<PartitionReport<I, O>> reports = new ArrayList<>();
         relevant(history)
                 .partition(model::partition)
@@ -65,7 +65,7 @@ public final class LinearizabilityChecker<I, O> {
      *
      * @throws AssertionError if it is not, with a shrunk counterexample, or if the step limit was reached
      */
-    public void assertLinearizable(History<I, O> history) {
+    public void assertLinearizable(OperationHistory<I, O> history) {
         CheckReport<I, O> report = check(history);
         if (report.verdict() == Verdict.LINEARIZABLE) {
             return;
@@ -88,7 +88,7 @@ public final class LinearizabilityChecker<I, O> {
      *
      * @throws IllegalArgumentException if {@code history} is not found to be not linearizable
      */
-    public History<I, O> shrink(History<I, O> history) {
+    public OperationHistory<I, O> shrink(OperationHistory<I, O> history) {
         PartitionReport<I, O> failure = check(history)
                 .first(Verdict.NOT_LINEARIZABLE)
                 .orElseThrow(() -> new IllegalArgumentException(
@@ -97,8 +97,8 @@ public final class LinearizabilityChecker<I, O> {
                 .shrink();
     }
 
-    private History<I, O> relevant(History<I, O> history) {
-        return History.of(history.operations().stream().filter(this::isRelevant).toList());
+    private OperationHistory<I, O> relevant(OperationHistory<I, O> history) {
+        return OperationHistory.of(history.operations().stream().filter(this::isRelevant).toList());
     }
 
     private boolean isRelevant(Operation<I, O> operation) {
@@ -107,7 +107,7 @@ public final class LinearizabilityChecker<I, O> {
         return !(operation.outcome() instanceof Outcome.Failed) && !unknownRead;
     }
 
-    private <S> PartitionReport<I, O> checkPart(Model<S, I, O> model, Object partition, History<I, O> part) {
+    private <S> PartitionReport<I, O> checkPart(Model<S, I, O> model, Object partition, OperationHistory<I, O> part) {
         LinearizationSearch<S, I, O> search = new LinearizationSearch<>(model, part.operations(), List.of(), stepLimit);
         return search.report(partition, search.run(), part);
     }

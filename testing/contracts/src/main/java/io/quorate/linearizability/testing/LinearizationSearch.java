@@ -1,6 +1,6 @@
 package io.quorate.linearizability.testing;
 
-import io.quorate.linearizability.testing.Event.Presence;
+import io.quorate.linearizability.testing.HistoryEvent.Presence;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -49,7 +49,7 @@ final class LinearizationSearch<S, I, O> {
         path.push(new Frame<>(null, Set.of(model.initial()), events.candidates()));
         while (events.pendingReturns() > 0) {
             Frame<S, I, O> frame = path.element();
-            Event<I, O> call = frame.candidate();
+            HistoryEvent<I, O> call = frame.candidate();
             if (call == null) {
                 rememberLongest();
                 if (!backtrack()) {
@@ -66,7 +66,7 @@ final class LinearizationSearch<S, I, O> {
         return Verdict.LINEARIZABLE;
     }
 
-    private void advance(Frame<S, I, O> frame, Event<I, O> call) {
+    private void advance(Frame<S, I, O> frame, HistoryEvent<I, O> call) {
         steps++;
         Set<S> next = step(frame.states, call.operation);
         boolean once = call.presence != Presence.REMOVED;
@@ -87,7 +87,7 @@ final class LinearizationSearch<S, I, O> {
     }
 
     private boolean backtrack() {
-        Event<I, O> call = path.pop().entry;
+        HistoryEvent<I, O> call = path.pop().entry;
         if (call == null) {
             return false;
         }
@@ -127,7 +127,7 @@ final class LinearizationSearch<S, I, O> {
         reached = path.element().states;
     }
 
-    PartitionReport<I, O> report(Object partition, Verdict verdict, History<I, O> history) {
+    PartitionReport<I, O> report(Object partition, Verdict verdict, OperationHistory<I, O> history) {
         String state = reached.size() == 1 ? reached.iterator().next().toString() : "one of " + reached;
         return new PartitionReport<>(partition, verdict, history, longest, stuck, state, steps);
     }
@@ -137,19 +137,19 @@ final class LinearizationSearch<S, I, O> {
     /** A prefix of a linearization, with what may follow and was not tried yet. */
     private static final class Frame<S, I, O> {
 
-        final @Nullable Event<I, O> entry;
+        final @Nullable HistoryEvent<I, O> entry;
         final Set<S> states;
-        private final List<Event<I, O>> candidates;
+        private final List<HistoryEvent<I, O>> candidates;
         private int tried;
 
-        Frame(@Nullable Event<I, O> entry, Set<S> states, List<Event<I, O>> candidates) {
+        Frame(@Nullable HistoryEvent<I, O> entry, Set<S> states, List<HistoryEvent<I, O>> candidates) {
             this.entry = entry;
             this.states = states;
             this.candidates = candidates;
         }
 
         @Nullable
-        Event<I, O> candidate() {
+        HistoryEvent<I, O> candidate() {
             return tried == candidates.size() ? null : candidates.get(tried++);
         }
 

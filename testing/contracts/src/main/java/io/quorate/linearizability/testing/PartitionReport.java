@@ -20,7 +20,7 @@ import java.util.List;
 public record PartitionReport<I, O>(
         Object partition,
         Verdict verdict,
-        History<I, O> history,
+        OperationHistory<I, O> history,
         List<Operation<I, O>> linearized,
         List<Operation<I, O>> stuck,
         String state,

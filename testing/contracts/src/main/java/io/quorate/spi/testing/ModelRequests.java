@@ -28,9 +28,9 @@ final class ModelRequests {
 
     private final ModelService service;
     private final SessionRecord session;
-    private final Namespace namespace;
+    private final ModelNamespace namespace;
 
-    ModelRequests(ModelService service, SessionRecord session, Namespace namespace) {
+    ModelRequests(ModelService service, SessionRecord session, ModelNamespace namespace) {
         this.service = service;
         this.session = session;
         this.namespace = namespace;

@@ -61,7 +61,7 @@ final class ModelSession implements Session, ModelLink.Owner {
     private final VirtualTime time;
     private final VirtualEventLoop eventLoop;
     private final SessionOptions options;
-    private final Namespace namespace;
+    private final ModelNamespace namespace;
     private final Map<Long, Pending<?>> pending = new LinkedHashMap<>();
     private final Map<Long, ModelWatch> watches = new LinkedHashMap<>();
     private final List<StateListener> stateListeners = new ArrayList<>();
@@ -78,7 +78,7 @@ final class ModelSession implements Session, ModelLink.Owner {
         this.time = service.time();
         this.eventLoop = eventLoop;
         this.options = options;
-        this.namespace = new Namespace(options.namespace());
+        this.namespace = new ModelNamespace(options.namespace());
         this.link = new ModelLink(service, eventLoop, options.timeout(), this);
     }
 

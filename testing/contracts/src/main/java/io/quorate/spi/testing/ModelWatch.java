@@ -21,7 +21,7 @@ final class ModelWatch implements Watch {
 
     private final ModelSession session;
     private final ModelService service;
-    private final Namespace namespace;
+    private final ModelNamespace namespace;
     private final long number;
     private final Key key;
     private final Watch.Scope scope;
@@ -35,7 +35,7 @@ final class ModelWatch implements Watch {
     ModelWatch(
             ModelSession session,
             ModelService service,
-            Namespace namespace,
+            ModelNamespace namespace,
             long number,
             Key key,
             Watch.Scope scope,

@@ -10,7 +10,7 @@ import io.quorate.Key;
 import io.quorate.Op;
 import io.quorate.QuorateException;
 import io.quorate.QuorateException.Outcome;
-import io.quorate.linearizability.testing.History;
+import io.quorate.linearizability.testing.OperationHistory;
 import io.quorate.linearizability.testing.HistoryRecorder;
 import io.quorate.linearizability.testing.HistoryRecorder.Invocation;
 import io.quorate.linearizability.testing.VersionedStore;
@@ -32,7 +32,7 @@ final class RecordedStore {
 
     private final HistoryRecorder<VersionedStore.Input, VersionedStore.Output> recorder = HistoryRecorder.counting();
 
-    History<VersionedStore.Input, VersionedStore.Output> history() {
+    OperationHistory<VersionedStore.Input, VersionedStore.Output> history() {
         return recorder.history();
     }
 

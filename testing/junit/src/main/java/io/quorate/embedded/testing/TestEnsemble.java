@@ -50,7 +50,7 @@ public final class TestEnsemble implements AutoCloseable {
     private final FaultHistory history;
     private final Faults faults;
     private final Map<Quorate, TestClient> clients = new ConcurrentHashMap<>();
-    private final Remains remains;
+    private final LeakDetector remains;
     private final AtomicBoolean started = new AtomicBoolean();
     private final AtomicBoolean suspended = new AtomicBoolean();
     private final AtomicReference<@Nullable ZooKeeperPort> port = new AtomicReference<>();
@@ -68,7 +68,7 @@ public final class TestEnsemble implements AutoCloseable {
         this.ticker = environment.rightTime();
         this.history = new FaultHistory(ticker);
         this.faults = new Faults(this, environment, history);
-        this.remains = new Remains(this, environment.controls());
+        this.remains = new LeakDetector(this, environment.controls());
     }
 
     /** Starts an ensemble with 1 to 7 members. */
@@ -314,10 +314,10 @@ public final class TestEnsemble implements AutoCloseable {
 
     /** Returns the running threads of closed clients, by their owner names. */
     List<String> liveThreads(Set<String> owners) {
-        List<String> leaks = Remains.liveThreads(owners);
+        List<String> leaks = LeakDetector.liveThreads(owners);
         return !leaks.isEmpty()
                         && comesAbout(
-                                Remains.GRACE, () -> Remains.liveThreads(owners).isEmpty())
+                                LeakDetector.GRACE, () -> LeakDetector.liveThreads(owners).isEmpty())
                 ? List.of()
                 : leaks;
     }

@@ -1,0 +1,375 @@
+package io.quorate.embedded;
+
+import io.quorate.embedded.member.Lifecycle;
+import io.quorate.embedded.member.Member;
+import io.quorate.embedded.transport.AddressBook;
+import io.quorate.embedded.transport.BootstrapStatus;
+import io.quorate.embedded.transport.TcpNetwork;
+import io.quorate.embedded.zab.MemberList;
+import io.quorate.embedded.zab.ZabConfig;
+import io.quorate.internal.EscapingLogger;
+import io.quorate.spi.BackendView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+
+/**
+ * The part of one member in an ensemble of several processes: whether it may begin a new cluster, whether it serves,
+ * and what it knows of the others.
+ */
+final class MemberSupervisor extends Host.Supervisor {
+
+    private static final Logger log = EscapingLogger.of(EnsembleMember.class);
+
+    /** After so many ticks without a leader, the member reports what is missing. */
+    private static final int TICKS_OF_PATIENCE = 5 * Host.TICKS_PER_ELECTION;
+
+    /**
+     * The state of a member and of its ensemble, as the member knew them at one moment.
+     *
+     * @param leader the id of the member that leads, 0 if none
+     * @param members the committed list
+     * @param behind at the leader, how many records each connected member has not acknowledged yet, by its id
+     */
+    record Known(
+            MemberStatus status,
+            int leader,
+            Set<Integer> connected,
+            MemberList members,
+            long logEnd,
+            long commitIndex,
+            Map<Integer, Long> behind) {}
+
+    private final MemberOptions config;
+    private final AddressBook addresses;
+    private final Supplier<TcpNetwork> network;
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Condition servingChanged = lock.newCondition();
+    private boolean serving;
+    private boolean over;
+    private int ticksInVain;
+    private List<String> mistakes = List.of();
+    private long refusedAsTwin;
+
+    /**
+     * Whether an empty directory is the beginning of this member, and not the loss of its data. The others may know
+     * better than the configuration.
+     */
+    volatile boolean beginsAsNew;
+
+    /** The answer to other members, which ask for it before they begin. */
+    volatile BootstrapStatus standing = BootstrapStatus.UNKNOWN;
+
+    private volatile Known known;
+
+    /**
+     * Creates the part of a member that is not started.
+     *
+     * @param network connects the member to the others; not called by this constructor
+     */
+    MemberSupervisor(MemberOptions config, AddressBook addresses, Supplier<TcpNetwork> network) {
+        this.config = config;
+        this.addresses = addresses;
+        this.network = network;
+        this.beginsAsNew = config.bootstrap();
+        this.known = alone(MemberStatus.stopped(config.id()));
+    }
+
+    /** Returns what a member knows that has no connections. */
+    private Known alone(MemberStatus status) {
+        return new Known(status, 0, Set.of(), MemberList.of(config.members().keySet()), 0, 0, Map.of());
+    }
+
+    // ---- what any thread may ask
+
+    MemberStatus status() {
+        MemberStatus present = known.status();
+        for (Optional<String> alert :
+                List.of(network.get().alert(), network.get().expiringCertificates())) {
+            present = alert.map(present::withAlert).orElse(present);
+        }
+        for (String alert : network.get().memberAlerts()) {
+            present = present.withAlert(alert);
+        }
+        return present;
+    }
+
+    /** Returns what the member knew a moment ago; its status lacks the alerts of the network. */
+    Known known() {
+        return known;
+    }
+
+    boolean awaitServing(long nanos) throws InterruptedException {
+        lock.lock();
+        try {
+            long left = nanos;
+            while (!serving && !over && left > 0) {
+                left = servingChanged.awaitNanos(left);
+            }
+            return serving;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
+    BackendView describe() {
+        Known now = known;
+        List<BackendView.Member> views = now.members().members().keySet().stream()
+                .map(id -> view(id, now))
+                .toList();
+        BackendView.Role own = now.status().role();
+        boolean serves = own == BackendView.Role.LEADER || own == BackendView.Role.FOLLOWER;
+        return new BackendView("embedded", now.leader() != 0 && serves, views);
+    }
+
+    private BackendView.Member view(int id, Known now) {
+        if (id == config.id()) {
+            return status().view(OptionalLong.of(now.commitIndex()));
+        }
+        BackendView.Role role = BackendView.Role.UNREACHABLE;
+        if (now.connected().contains(id) && now.leader() == 0) {
+            role = BackendView.Role.LOOKING;
+        } else if (now.connected().contains(id)) {
+            role = id == now.leader() ? BackendView.Role.LEADER : BackendView.Role.FOLLOWER;
+        }
+        // Only the leader knows how far the others are.
+        Long behind = now.behind().get(id);
+        return new BackendView.Member(
+                "member-" + id,
+                role,
+                OptionalLong.empty(),
+                Optional.empty(),
+                OptionalInt.empty(),
+                OptionalInt.empty(),
+                behind == null ? OptionalLong.empty() : OptionalLong.of(behind),
+                Optional.empty());
+    }
+
+    // ---- beginning
+
+    /** Publishes that the member asks all others for their data before it begins. Called before the member starts. */
+    void waitsForOthers(boolean mayBegin) {
+        MemberStatus status = MemberStatus.withoutState(config.id(), MemberStatus.Condition.RECOVERING);
+        if (!mayBegin) {
+            String why = "member " + config.id() + " cannot begin a new cluster with the members "
+                    + new TreeSet<>(config.members().keySet()) + ", and waits for one that has data. A new cluster"
+                    + " needs empty directories, and the ids 1, 2, … up to " + ZabConfig.MAX_VOTERS + " without a gap";
+            log.warn("{}", why);
+            status = status.withAlert(why);
+        } else if (config.members().size() > 1) {
+            status = status.withAlert("waits for all other members, to begin a new cluster with them: start those that"
+                    + " do not run, and set bootstrap=true for all");
+        }
+        known = alone(status);
+        started.complete(null);
+    }
+
+    /**
+     * Decides how the member begins with an empty directory. Called before the member starts.
+     *
+     * @param others what the others have
+     */
+    void beginAs(BootstrapStatus others) {
+        if (others == BootstrapStatus.ESTABLISHED) {
+            log.warn(
+                    "member {} was told to begin a new cluster, but others have begun it before: it gets everything"
+                            + " from them, and does not vote before; take bootstrap out of its configuration",
+                    config.id());
+        } else {
+            log.info("member {} begins a new cluster with all others", config.id());
+        }
+        beginsAsNew = others == BootstrapStatus.NEW;
+        standing = beginsAsNew ? BootstrapStatus.NEW : BootstrapStatus.UNKNOWN;
+    }
+
+    // ---- observing the member
+
+    @Override
+    boolean onRound(List<Member> running) {
+        // There is one at most.
+        running.forEach(member -> {
+            if (standing != BootstrapStatus.ESTABLISHED) {
+                standing = standingOf(member);
+            }
+            if (!started.isDone()) {
+                lookWhetherStarted(member);
+            }
+            if (member.isServing() != serving) {
+                publish(member);
+            }
+        });
+        return true;
+    }
+
+    /**
+     * A member that has been started but has no record has nothing to lose, unless it has lost it: so those that begin
+     * a cluster together may begin one after another.
+     */
+    private BootstrapStatus standingOf(Member member) {
+        if (member.life() == Lifecycle.RECOVERING) {
+            return standing;
+        } else if (member.logEnd() > 0) {
+            return BootstrapStatus.ESTABLISHED;
+        }
+        return member.mayVote() ? BootstrapStatus.NEW : BootstrapStatus.UNKNOWN;
+    }
+
+    private void lookWhetherStarted(Member member) {
+        Throwable failure = member.failure();
+        if (member.life() == Lifecycle.HALTED && failure != null) {
+            publish(member);
+            started.completeExceptionally(failure);
+        } else if (member.life() != Lifecycle.RECOVERING) {
+            started.complete(null);
+        }
+    }
+
+    /**
+     * Without a quorum members wait for each other for ever; so do those that all have empty directories, none of which
+     * may begin a cluster.
+     */
+    private void waitForLeader(Member member) {
+        boolean inVain = member.life() == Lifecycle.RUNNING && member.leader() == 0;
+        ticksInVain = inVain ? ticksInVain + 1 : 0;
+        if (ticksInVain == TICKS_OF_PATIENCE) {
+            log.warn("{}", whatIsMissing(member));
+        }
+        if (ticksInVain % TICKS_OF_PATIENCE == 0) {
+            long refused = network.get().refusedAsTwin();
+            if (ticksInVain > TICKS_OF_PATIENCE && refused > refusedAsTwin) {
+                // If the other process had died, its connections would have ended by now. This one must not wait for
+                // its next restart to take its place.
+                member.halt("another process runs as member " + config.id() + " of cluster " + config.cluster()
+                        + "; give this one an id of its own, or stop the other and start this one again");
+            }
+            refusedAsTwin = refused;
+        }
+    }
+
+    private static boolean hasData(Member member) {
+        return member.mayVote() || member.logEnd() > 0;
+    }
+
+    /**
+     * Returns the members. Without a leader, the member has not applied its log, which may have a later list than its
+     * state.
+     */
+    private MemberList membersOf(Member member) {
+        MemberList applied = member.state().roster().members();
+        MemberList list = member.isServing() ? applied : addresses.latest();
+        if (!list.members().isEmpty()) {
+            return list;
+        }
+        return hasData(member)
+                ? member.members()
+                : MemberList.of(config.members().keySet());
+    }
+
+    private String whatIsMissing(Member member) {
+        boolean hasData = hasData(member);
+        Set<Integer> others = new TreeSet<>(membersOf(member).members().keySet());
+        others.remove(config.id());
+        String what = "member " + config.id()
+                + (hasData ? " finds no leader" : " has no data, and there is no leader to get any from")
+                + "; of the others, " + others + ", it is connected to " + new TreeSet<>(member.connected())
+                + network.get().failures().map(why -> "; it " + why).orElse("");
+        if (hasData) {
+            return what + ". " + (membersOf(member).voters().size() / 2 + 1) + " members must run and reach each other";
+        } else if (member.members().members().size() != config.members().size()) {
+            return what + ". Its directory was created with another number of members, and has no data: stop this"
+                    + " member, delete its directory, and start it again";
+        } else if (network.get().alert().isPresent()
+                || !network.get().memberAlerts().isEmpty()) {
+            // To begin anew would not help, and might cost what the others have.
+            return what;
+        }
+        return what + ". If this is a new cluster, stop all its members, delete their directories, set bootstrap=true"
+                + " for all of them, and start them again. If it is not, start the members that have its data, or"
+                + " look why they are not reached";
+    }
+
+    // ---- status
+
+    @Override
+    void update(List<Member> running) {
+        if (running.isEmpty()) {
+            publish(alone(MemberStatus.stopped(config.id())), false, true);
+        }
+        running.forEach(member -> {
+            waitForLeader(member);
+            checkConfiguration(member);
+            publish(member);
+            // After the status, so that a caller whose change is complete sees it there.
+            changes.update(member);
+        });
+    }
+
+    /** Compares the configuration with the members of the ensemble, and logs each new mistake. */
+    private void checkConfiguration(Member member) {
+        List<String> found = hasData(member) && member.life() == Lifecycle.RUNNING
+                ? mistakesFor(membersOf(member).voters())
+                : List.of();
+        found.stream().filter(what -> !mistakes.contains(what)).forEach(what -> log.warn("{}", what));
+        mistakes = found;
+    }
+
+    private List<String> mistakesFor(Set<Integer> voters) {
+        Set<Integer> unnamed = new TreeSet<>(voters);
+        unnamed.removeAll(config.members().keySet());
+        List<String> found = new ArrayList<>();
+        if (config.bootstrap() && config.namesInitialMembers() && !unnamed.isEmpty()) {
+            found.add("member " + config.id() + " has bootstrap=true, but its configuration does not name the voters "
+                    + unnamed + ". If the members "
+                    + new TreeSet<>(config.members().keySet())
+                    + " lost their directories while those are out of reach, they would begin a second cluster: remove"
+                    + " bootstrap from the configuration, and restart the member");
+        }
+        unnamed.removeIf(addresses::knows);
+        if (!unnamed.isEmpty()) {
+            found.add("member " + config.id() + " has no address of the voters " + unnamed
+                    + ": add them to its configuration, and restart it");
+        }
+        return found;
+    }
+
+    private void publish(Member member) {
+        MemberStatus present = MemberStatus.of(member);
+        if (ticksInVain >= TICKS_OF_PATIENCE && member.leader() == 0) {
+            present = present.withAlert(whatIsMissing(member));
+        }
+        for (String mistake : mistakes) {
+            present = present.withAlert(mistake);
+        }
+        Known now = new Known(
+                present,
+                member.leader(),
+                member.connected(),
+                membersOf(member),
+                member.logEnd(),
+                member.peer().commitIndex(),
+                member.peer().behind());
+        publish(now, member.isServing(), member.life().isOver());
+    }
+
+    private void publish(Known now, boolean nowServing, boolean nowOver) {
+        known = now;
+        lock.lock();
+        try {
+            serving = nowServing;
+            over = nowOver;
+            servingChanged.signalAll();
+        } finally {
+            lock.unlock();
+        }
+    }
+}

@@ -1,0 +1,25 @@
+package io.quorate.embedded.member;
+
+import io.quorate.embedded.log.FileSizes;
+
+/**
+ * How long a member's disk took to make records durable, since the member started.
+ *
+ * @param forces how often it made records durable, one or many at a time
+ * @param slowForces how often that took too long
+ * @param lastNanos how long it took the last time
+ * @param longestNanos how long it took at most
+ * @param files the sizes of its files, as measured last
+ */
+public record DiskMetrics(long forces, long slowForces, long lastNanos, long longestNanos, FileSizes files) {
+
+    static final DiskMetrics NONE = new DiskMetrics(0, 0, 0, 0, FileSizes.NONE);
+
+    DiskMetrics with(long nanos, boolean slow) {
+        return new DiskMetrics(forces + 1, slowForces + (slow ? 1 : 0), nanos, Math.max(longestNanos, nanos), files);
+    }
+
+    DiskMetrics with(FileSizes measured) {
+        return new DiskMetrics(forces, slowForces, lastNanos, longestNanos, measured);
+    }
+}

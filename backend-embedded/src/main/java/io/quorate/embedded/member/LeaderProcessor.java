@@ -1,0 +1,521 @@
+package io.quorate.embedded.member;
+
+import io.quorate.embedded.transport.PeerMessage;
+import io.quorate.embedded.tree.LimitKind;
+import io.quorate.embedded.tree.Prefetcher;
+import io.quorate.embedded.tree.Request;
+import io.quorate.embedded.tree.Result;
+import io.quorate.embedded.tree.SessionView;
+import io.quorate.embedded.tree.TreeOp;
+import io.quorate.embedded.tree.Txn;
+import io.quorate.embedded.tree.TxnCodec;
+import io.quorate.embedded.tree.Validator;
+import io.quorate.embedded.tree.ValidationResult;
+import io.quorate.embedded.zab.Event;
+import io.quorate.embedded.zab.MemberChange;
+import io.quorate.embedded.zab.ZabConfig;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The duties of a member that leads an epoch: it validates requests and proposes them, confirms rounds, and ends silent
+ * sessions. Dropped with all it remembers when the leadership ends.
+ */
+final class LeaderProcessor {
+
+    /** How many proposals may be unapplied before the leader stops proposing. */
+    static final int MAX_OUTSTANDING = 16_384;
+
+    private static final int MAX_BATCH = 256;
+    private static final int REAP_BATCH = 256;
+
+    /** The time after which a round of the loop takes no further request of a ZooKeeper client. */
+    private static final long PORT_SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    /** A leader that did not look for so many ticks cannot tell the silence of a session from its own deafness. */
+    private static final int DEAF_TICKS = 5;
+
+    /** A request, and where it came from. The answer to a control names its id, which is 0 for all other requests. */
+    private record Incoming(long connection, long controlId, Request request, long weight) {}
+
+    /** A batch that this leader has proposed and not applied yet. */
+    private record Proposed(long lastIndex, long bytes) {}
+
+    /** A message, and the connection that it came from or goes to; 0 stands for this member. */
+    private record Addressed<M extends PeerMessage>(long connection, M message) {}
+
+    private final Member member;
+    private final Serving serving;
+    private final TxnCodec codec = new TxnCodec();
+    private final Prefetcher prefetcher = new Prefetcher();
+    private final SessionExpiry expiry;
+    private final DigestAudit audit;
+    private final ArrayDeque<Incoming> requests = new ArrayDeque<>();
+    private final PortRequests<Incoming> portRequests;
+    private final ArrayDeque<Proposed> proposed = new ArrayDeque<>();
+    private final LongSupplier monotonicNanos;
+    private final LongSupplier wallMillis;
+    private final long maxBytes;
+    private final long maxBatchBytes;
+    private long requestBytes;
+    private long proposedBytes;
+    private final ArrayDeque<Addressed<PeerMessage.ChangeMembers>> changes = new ArrayDeque<>();
+    private final List<Addressed<PeerMessage.AskRound>> asked = new ArrayList<>();
+
+    /**
+     * Answers that are true only if no other member led when they were given. They wait for a round that proves that.
+     */
+    private List<Addressed<PeerMessage>> unproven = new ArrayList<>();
+
+    /** The answers that wait for each round under way. */
+    private final Map<Long, List<Addressed<PeerMessage>>> rounds = new HashMap<>();
+
+    private @Nullable Validator validator;
+    private boolean draining;
+
+    /** Whether a waiting request has a path that the present format does not allow. */
+    private boolean needsFormat;
+
+    /** Whether the last request came from a port. */
+    private boolean portsTurn;
+
+    /**
+     * The sessions whose signs of life are not noted yet. They share one reading of the clock, after their messages.
+     */
+    private long[] heard = new long[16];
+
+    private int heardCount;
+
+    private long lastTicket;
+    private long reapIndex;
+
+    /** The last index that was applied at {@link #markedNanos}. */
+    private long markedIndex;
+
+    /**
+     * The last index that was applied one interval before that. Containers that have been empty since then are removed.
+     */
+    private long emptyIndex;
+
+    private long markedNanos;
+
+    LeaderProcessor(Member member, Serving serving) {
+        this.member = member;
+        this.serving = serving;
+        this.monotonicNanos = member.settings.monotonicNanos();
+        this.wallMillis = member.settings.wallMillis();
+        this.maxBytes = member.settings.heap().queueBytes();
+        this.portRequests = new PortRequests<>(maxBytes);
+        this.maxBatchBytes = member.settings.heap().batchBytes();
+        this.audit = new DigestAudit(member.id(), () -> member.members().voters(), this::onDifference);
+        this.markedNanos = monotonicNanos.getAsLong();
+        this.expiry = new SessionExpiry(DEAF_TICKS * member.settings.tickNanos(), markedNanos);
+    }
+
+    boolean takesWrites() {
+        return validator != null && !draining;
+    }
+
+    /** Takes no more requests; who sent one, or waits for an answer, asks the next leader. */
+    void drain() {
+        draining = true;
+        requests.clear();
+        portRequests.clear();
+        requestBytes = 0;
+    }
+
+    /** Whether all that was proposed is applied here. */
+    boolean isDrained() {
+        return member.peer().nextIndex() == member.applied() + 1;
+    }
+
+    // ---- what members ask
+
+    void receive(long connection, PeerMessage message) {
+        if (message instanceof PeerMessage.AskRound ask) {
+            asked.add(new Addressed<>(connection, ask));
+        } else if (draining) {
+            return;
+        } else if (message instanceof PeerMessage.ChangeMembers change) {
+            changes.add(new Addressed<>(connection, change));
+        } else if (message instanceof PeerMessage.Submit submit) {
+            submit(connection, submit.operation());
+        } else if (message instanceof PeerMessage.Control control) {
+            controlled(connection, control);
+        }
+    }
+
+    /** Queues a request. If too much waits, that of a ZooKeeper client is refused. */
+    private void controlled(long connection, PeerMessage.Control control) {
+        Request request = control.request();
+        Incoming incoming = new Incoming(connection, control.id(), request, 0);
+        if (!portRequests.isFor(request)) {
+            requests.add(incoming);
+            return;
+        }
+        if (request instanceof Request.Unnumbered unnumbered) {
+            heardOf(unnumbered.session());
+        }
+        long weight = request.weight();
+        Result why = portRequests.refusal(request, weight);
+        if (why != null) {
+            serving.answer(connection, new PeerMessage.ControlAnswered(control.id(), 0, why));
+        } else {
+            needsFormat |= member.format() < ZabConfig.LONG_PATHS && createsLongPath(request);
+            portRequests.add(request instanceof Request.OfSession of ? of.session() : 0, incoming, weight);
+        }
+    }
+
+    private static boolean createsLongPath(Request request) {
+        return request instanceof Request.Batch batch
+                && batch.ops().stream().anyMatch(op -> op instanceof TreeOp.Create && op.hasLongPath());
+    }
+
+    /** Queues an operation. If too much waits it fails in its turn, and its content is dropped now. */
+    void submit(long connection, Request.Operation operation) {
+        if (draining) {
+            return;
+        }
+        heardOf(operation.session());
+        long weight = operation.weight();
+        if (requestBytes + weight > maxBytes && !(operation instanceof Request.Dequeue)) {
+            Result why = new Result.LimitExceeded(LimitKind.WAITING_BYTES, 0, maxBytes, requestBytes + weight);
+            requests.add(new Incoming(
+                    connection,
+                    0,
+                    new Request.Refused(operation.session(), operation.operation(), operation.acknowledged(), why),
+                    0));
+        } else {
+            requestBytes += weight;
+            requests.add(new Incoming(connection, 0, operation, weight));
+        }
+    }
+
+    /**
+     * Disconnects the members with the most waiting requests until the rest is within the limit. Releases, refusals and
+     * changes of members take no part of {@link #maxBytes}. The members repeat their requests when they have joined
+     * again.
+     */
+    private void limitWaiting() {
+        while (requests.size() + changes.size() > member.settings.heap().waitingRequests()) {
+            Map<Long, Integer> counts = new TreeMap<>();
+            requests.forEach(incoming -> counts.merge(incoming.connection(), 1, Integer::sum));
+            changes.forEach(change -> counts.merge(change.connection(), 1, Integer::sum));
+            counts.remove(0L);
+            if (counts.isEmpty()) {
+                return;
+            }
+            long most = Collections.max(counts.entrySet(), Map.Entry.comparingByValue())
+                    .getKey();
+            requests.removeIf(incoming -> incoming.connection() == most);
+            changes.removeIf(change -> change.connection() == most);
+            requestBytes = requests.stream().mapToLong(Incoming::weight).sum();
+            member.disconnect(most, "too many of its requests wait");
+        }
+    }
+
+    private void heardOf(long session) {
+        if (heardCount == heard.length) {
+            heard = Arrays.copyOf(heard, 2 * heardCount);
+        }
+        if (heardCount == 0 || heard[heardCount - 1] != session) {
+            heard[heardCount++] = session;
+        }
+    }
+
+    private void noteHeard() {
+        if (heardCount > 0) {
+            long now = monotonicNanos.getAsLong();
+            for (int i = 0; i < heardCount; i++) {
+                expiry.heardOf(heard[i], now);
+            }
+            heardCount = 0;
+        }
+    }
+
+    /** Ends a session as if it had been silent for too long. */
+    void expire(long session) {
+        expiry.expiring(session);
+        requests.add(new Incoming(0, 0, new Request.CloseSession(session, true), 0));
+    }
+
+    /** Does what was asked for since the last call; returns whether there was anything. */
+    boolean run() {
+        noteHeard();
+        // Before it has applied what it found in the log, it does not know which sessions there are.
+        Validator judge = validator();
+        if (judge == null) {
+            return false;
+        }
+        boolean worked = beginRound();
+        return changeMembers() || propose(judge) || worked;
+    }
+
+    // ---- members
+
+    /** Passes the next change to the protocol, which refuses it at once or not at all. */
+    private boolean changeMembers() {
+        if (changes.isEmpty()) {
+            return false;
+        }
+        MemberChange change = changes.element().message().change();
+        int asker = serving.memberAt(changes.element().connection());
+        // A removed member can still connect, so that it learns of its removal. It does not follow, though.
+        if (asker == member.id() || member.peer().behind().containsKey(asker)) {
+            if (!change.isBegunIn(member.members())) {
+                member.settings
+                        .loggers()
+                        .getLogger(Member.class.getName())
+                        .info("member {} leads, and member {} asks it to {}", member.id(), asker, change.describe());
+            }
+            member.step(new Event.ChangeMembers(0, change));
+        }
+        changes.remove();
+        return true;
+    }
+
+    void changeRefused(String reason) {
+        Addressed<PeerMessage.ChangeMembers> refused = changes.element();
+        serving.answer(
+                refused.connection(),
+                new PeerMessage.ChangeRefused(refused.message().id(), reason));
+    }
+
+    // ---- rounds
+
+    private boolean beginRound() {
+        if (asked.isEmpty() && unproven.isEmpty()) {
+            return false;
+        }
+        asked.forEach(next -> unproven.add(begin(next.connection(), next.message())));
+        asked.clear();
+        noteHeard();
+        long ticket = ++lastTicket;
+        rounds.put(ticket, unproven);
+        unproven = new ArrayList<>();
+        member.step(new Event.BeginRound(ticket));
+        return true;
+    }
+
+    private Addressed<PeerMessage> begin(long connection, PeerMessage.AskRound ask) {
+        List<Long> gone = new ArrayList<>();
+        for (long session : ask.sessions()) {
+            if (expiry.isGone(session, member.applied())) {
+                gone.add(session);
+            } else {
+                heardOf(session);
+            }
+        }
+        serving.answer(
+                connection, new PeerMessage.ReadAt(ask.id(), member.peer().readIndex()));
+        return new Addressed<>(connection, new PeerMessage.RoundConfirmed(ask.id(), gone));
+    }
+
+    void roundConfirmed(long ticket) {
+        List<Addressed<PeerMessage>> confirmed = rounds.remove(ticket);
+        if (confirmed != null) {
+            confirmed.forEach(reply -> serving.answer(reply.connection(), reply.message()));
+        }
+    }
+
+    // ---- proposals
+
+    private @Nullable Validator validator() {
+        // The validator judges on the applied state and its own proposals: what was logged before must be applied.
+        if (validator == null && isDrained()) {
+            validator = new Validator(member.state(), member.settings.limits());
+            member.state().sessions().forEach(this::opened);
+            serving.changed();
+        }
+        return validator;
+    }
+
+    private boolean propose(Validator judge) {
+        if (requests.isEmpty() && portRequests.isEmpty()) {
+            return false;
+        }
+        long next = member.peer().nextIndex();
+        forgetApplied();
+        if (next == 0
+                || next - member.applied() > MAX_OUTSTANDING
+                || proposedBytes > member.heap.maxProposedBytes()
+                || member.snapshots.isLogFull()
+                // The others may be faster than this member's disk; what they would commit piles up here.
+                || member.disk.backlog.isFull()) {
+            return false;
+        }
+        if (needsFormat) {
+            // The record of the format comes first, so that an earlier release refuses the directory.
+            needsFormat = false;
+            member.step(new Event.NeedFormat());
+            return true;
+        }
+        long last = 0;
+        int taken = 0;
+        int count = 0;
+        long bytes = 0;
+        long now = wallMillis.getAsLong();
+        judge.limitTo(member.stateLimit());
+        codec.use(member.format());
+        long portUntil = portRequests.isEmpty() ? 0 : monotonicNanos.getAsLong() + PORT_SLICE_NANOS;
+        while (next != 0 && count < MAX_BATCH && bytes < maxBatchBytes) {
+            if (taken++ % Prefetcher.GROUP == 0 && requests.size() > 1 && Prefetcher.helps(member.state())) {
+                prefetch();
+            }
+            Incoming incoming = takeNext(portUntil);
+            if (incoming == null) {
+                break;
+            }
+            ValidationResult verdict = judge.validate(incoming.request(), next, now);
+            if (verdict instanceof Txn txn) {
+                byte[] payload = codec.encode(txn);
+                member.peer().propose(payload, txn);
+                last = next;
+                bytes += payload.length;
+                count++;
+                if (incoming.controlId() != 0) {
+                    serving.answer(incoming.connection(), new PeerMessage.ControlProposed(incoming.controlId(), next));
+                }
+                next = member.peer().nextIndex();
+            } else if (verdict instanceof ValidationResult.Answer answer) {
+                answer(incoming, answer);
+            } else {
+                // The nodes are in use again. No transaction follows that would let the next reaping begin.
+                reapIndex = 0;
+            }
+        }
+        if (count > 0) {
+            proposed.add(new Proposed(last, bytes));
+            proposedBytes += bytes;
+        }
+        // The round that proves the answers travels with the proposals.
+        boolean unused = beginRound();
+        return true;
+    }
+
+    /**
+     * Removes the next request. The members' own clients and those of ports take turns, until the time of the latter is
+     * over.
+     */
+    private @Nullable Incoming takeNext(long portUntil) {
+        portsTurn = !portRequests.isEmpty()
+                && (!portsTurn || requests.isEmpty())
+                && monotonicNanos.getAsLong() - portUntil < 0;
+        Incoming next = portsTurn ? portRequests.remove() : requests.poll();
+        requestBytes -= next == null ? 0 : next.weight();
+        return next;
+    }
+
+    private void prefetch() {
+        Iterator<Incoming> next = requests.iterator();
+        for (int i = 0; i < Prefetcher.GROUP && next.hasNext(); i++) {
+            prefetcher.add(next.next().request());
+        }
+        prefetcher.load(member.state());
+    }
+
+    private void forgetApplied() {
+        while (!proposed.isEmpty() && proposed.element().lastIndex() <= member.applied()) {
+            proposedBytes -= proposed.remove().bytes();
+        }
+    }
+
+    private void answer(Incoming incoming, ValidationResult.Answer answer) {
+        if (incoming.request() instanceof Request.Operation operation) {
+            serving.answer(
+                    incoming.connection(),
+                    new PeerMessage.Answered(
+                            operation.session(), operation.operation(), answer.index(), answer.result()));
+        } else if (incoming.controlId() != 0) {
+            // No transaction proves this answer. A leader that others have replaced may have judged on an old state.
+            unproven.add(new Addressed<>(
+                    incoming.connection(),
+                    new PeerMessage.ControlAnswered(incoming.controlId(), answer.index(), answer.result())));
+        }
+    }
+
+    // ---- sessions
+
+    private void opened(SessionView session) {
+        long timeout = TimeUnit.MILLISECONDS.toNanos(session.timeoutMillis());
+        expiry.opened(session.id(), timeout, monotonicNanos.getAsLong());
+    }
+
+    /** Compares what a member has as the digest of its state with what the others have. */
+    void audit(int from, long index, long digest) {
+        audit.report(from, index, digest);
+    }
+
+    private void onDifference(int differing, PeerMessage.Diverged found) {
+        if (differing == member.id()) {
+            throw new DivergedException(found);
+        }
+        serving.tell(differing, found);
+    }
+
+    void applied(Txn txn, long index) {
+        if (index % DigestAudit.INTERVAL == 0) {
+            audit(member.id(), index, member.state().digest());
+        }
+        if (validator == null) {
+            return;
+        }
+        if (txn instanceof Txn.OpenSession) {
+            member.state().session(index).ifPresent(this::opened);
+        } else if (txn instanceof Txn.CloseSession close) {
+            expiry.closed(close.session());
+            portRequests.closed(close.session());
+        } else if (txn instanceof Txn.Reap removed && removed.changes().size() >= REAP_BATCH && takesWrites()) {
+            // More may wait than one tick after the other would remove.
+            reap();
+        }
+    }
+
+    /** Ends silent sessions, and removes empty containers and expired nodes. */
+    void tick() {
+        audit.tick();
+        limitWaiting();
+        if (!takesWrites()) {
+            return;
+        }
+        // A write that arrived since the last round is a sign of life, too.
+        noteHeard();
+        expiry.look(monotonicNanos.getAsLong(), this::expire);
+        reap();
+    }
+
+    private void reap() {
+        if (member.applied() < reapIndex) {
+            return;
+        }
+        RemovalDelays delays = member.removalDelays();
+        if (monotonicNanos.getAsLong() - markedNanos > delays.container().toNanos()) {
+            emptyIndex = markedIndex;
+            markedIndex = member.applied();
+            markedNanos = monotonicNanos.getAsLong();
+        }
+        List<String> paths = member.state()
+                .reapable(emptyIndex, wallMillis.getAsLong() - delays.ttl().toMillis(), REAP_BATCH);
+        if (validator != null && !delays.unusedContainer().isZero()) {
+            long beforeMillis =
+                    wallMillis.getAsLong() - delays.unusedContainer().toMillis();
+            validator.allowReapingUnusedBefore(beforeMillis);
+            paths = new ArrayList<>(paths);
+            paths.addAll(member.state().unusedContainers(beforeMillis, REAP_BATCH - paths.size()));
+        }
+        if (!paths.isEmpty()) {
+            requests.add(new Incoming(0, 0, new Request.Reap(paths), 0));
+            reapIndex = member.peer().nextIndex();
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package io.quorate.embedded.session;
+
+import io.quorate.BackendUnavailableException;
+import io.quorate.embedded.member.HeapBudget;
+import io.quorate.embedded.tree.TreeLimits;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Limits what all sessions of a process have in flight, so that callers cannot exhaust the memory. Refuses an operation
+ * before it is queued. Safe for use by many threads.
+ */
+final class AdmissionControl {
+
+    static final int MAX_OPERATIONS_PER_SESSION = 32_768;
+    static final int MAX_OPERATIONS = 65_536;
+    static final int MAX_SESSIONS = 10_000;
+    static final int MAX_WATCHES_PER_SESSION = 10_000;
+    static final int MAX_WATCHES = 500_000;
+
+    /** Twice the tickets that a session may own, because the watch on a ticket ends a moment after the ticket. */
+    static final int MAX_TICKET_WATCHES_PER_SESSION = 2 * TreeLimits.DEFAULT.ephemerals();
+
+    /** A number that is taken from a limited stock and given back. */
+    static final class Stock {
+        private final String what;
+        private final long limit;
+        final AtomicLong taken = new AtomicLong();
+
+        Stock(String what, long limit) {
+            this.what = what;
+            this.limit = limit;
+        }
+
+        void take(long amount) {
+            if (taken.addAndGet(amount) > limit) {
+                taken.addAndGet(-amount);
+                throw new BackendUnavailableException(
+                        BackendUnavailableException.Reason.OVERLOADED,
+                        "no more than " + limit + " " + what + "; wait for some to end",
+                        null);
+            }
+        }
+
+        void giveBack(long amount) {
+            taken.addAndGet(-amount);
+        }
+    }
+
+    final Stock operations = new Stock("operations of all sessions of a process may be in flight", MAX_OPERATIONS);
+    final Stock sessions = new Stock("sessions of a process may be open, or being opened", MAX_SESSIONS);
+    final Stock bytes;
+    final Stock watches;
+
+    /** Creates it with nothing taken. {@code heap} bounds the bytes in flight and the watches of all sessions. */
+    AdmissionControl(HeapBudget heap) {
+        this.bytes = new Stock("bytes of all sessions of a process may be in flight", heap.queueBytes());
+        this.watches =
+                new Stock("watches of all sessions of a process may be open", Math.min(MAX_WATCHES, heap.watches()));
+    }
+
+    /** The part of one session. */
+    final class Share {
+        private final Stock ownOperations =
+                new Stock("operations of a session may be in flight", MAX_OPERATIONS_PER_SESSION);
+        private final Stock ownWatches = new Stock("watches of a session may be open", MAX_WATCHES_PER_SESSION);
+
+        /** The watches on the session's own tickets. The limits of the state bound their number in the process. */
+        final Stock ticketWatches =
+                new Stock("watches of a session on its own tickets may be open", MAX_TICKET_WATCHES_PER_SESSION);
+
+        /**
+         * Admits an operation.
+         *
+         * @param content the size of its content in bytes
+         * @throws BackendUnavailableException if there are too many already; nothing was taken then
+         */
+        void admit(long content) {
+            takeBoth(ownOperations, operations);
+            try {
+                bytes.take(content);
+            } catch (BackendUnavailableException e) {
+                release(1, 0);
+                throw e;
+            }
+        }
+
+        /** Admits an operation that cleans up. It has no content. */
+        void admitAnyway() {
+            release(-1, 0);
+        }
+
+        /** Operations that were admitted are over. */
+        void release(int count, long theirBytes) {
+            ownOperations.giveBack(count);
+            operations.giveBack(count);
+            bytes.giveBack(theirBytes);
+        }
+
+        void admitWatch() {
+            takeBoth(ownWatches, watches);
+        }
+
+        void releaseWatch() {
+            ownWatches.giveBack(1);
+            watches.giveBack(1);
+        }
+    }
+
+    /** Takes one from each of two stocks, or nothing. */
+    private static void takeBoth(Stock own, Stock shared) {
+        own.take(1);
+        try {
+            shared.take(1);
+        } catch (BackendUnavailableException e) {
+            own.giveBack(1);
+            throw e;
+        }
+    }
+
+    Share newShare() {
+        return new Share();
+    }
+}

@@ -1,0 +1,48 @@
+package io.quorate.embedded.session;
+
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The proof that a session lives: the time until which it is proven, and the last confirmation. Any thread may read the
+ * proof; the rest is confined to the loop.
+ */
+final class SessionProof {
+
+    private final long timeoutNanos;
+    volatile long provenUntil;
+    private long confirmedNanos;
+
+    SessionProof(Duration timeout, long sentNanos) {
+        this.timeoutNanos = timeout.toNanos();
+        this.confirmedNanos = sentNanos;
+        this.provenUntil = sentNanos + proof();
+    }
+
+    /** The formula of {@link io.quorate.spi.Session#provenUntilNanos}, counted from the sending of a renewal. */
+    private long proof() {
+        return timeoutNanos - timeoutNanos / 500 - Math.max(TimeUnit.MILLISECONDS.toNanos(50), timeoutNanos / 50);
+    }
+
+    /** Returns how long to wait between two renewals, so that one may be lost. */
+    Duration interval() {
+        long slack = proof() - timeoutNanos / 4;
+        return Duration.ofNanos(Math.max(TimeUnit.MILLISECONDS.toNanos(1), slack / 3));
+    }
+
+    /** A quorum has confirmed what was sent at an instant. */
+    void confirmed(long sentNanos) {
+        confirmedNanos = Math.max(confirmedNanos, sentNanos);
+        provenUntil = Math.max(provenUntil, sentNanos + proof());
+    }
+
+    /** The session turns to another member, which is given time to confirm something. */
+    void startOver(long nowNanos) {
+        confirmedNanos = nowNanos;
+    }
+
+    /** Returns whether the member has confirmed nothing for so long that the session should try another one. */
+    boolean isOverdue(long nowNanos) {
+        return nowNanos - confirmedNanos > timeoutNanos / 2;
+    }
+}

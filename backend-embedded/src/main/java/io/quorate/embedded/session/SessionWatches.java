@@ -1,0 +1,82 @@
+package io.quorate.embedded.session;
+
+import io.quorate.embedded.tree.StateMachine;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The open watches of a session, in groups that look at the same. Confined to the loop. */
+final class SessionWatches {
+
+    private final SessionLink link;
+    private final Namespace namespace;
+    private final WatchDeliveries deliveries;
+    private final Map<ClientWatch.Place, WatchGroup> groups = new LinkedHashMap<>();
+
+    SessionWatches(SessionLink link, Namespace namespace, EventLoopOutbox outbox) {
+        this.link = link;
+        this.namespace = namespace;
+        this.deliveries = new WatchDeliveries(outbox);
+    }
+
+    void add(ClientWatch watch) {
+        if (watch.isClosed()) {
+            return;
+        }
+        WatchGroup group = groups.get(watch.place);
+        if (group == null) {
+            group = new WatchGroup(link, namespace, watch.place, deliveries);
+            groups.put(group.place, group);
+            group.add(watch);
+            serve(group);
+            return;
+        }
+        group.add(watch);
+        // While the session is connected, the group gets every change, so its view is the present state.
+        StateMachine state = link.state();
+        if (state != null) {
+            group.welcome(state, null);
+        }
+    }
+
+    void remove(ClientWatch watch) {
+        WatchGroup group = groups.get(watch.place);
+        if (group == null) {
+            return;
+        }
+        group.remove(watch);
+        if (group.isEmpty()) {
+            groups.remove(group.place);
+            link.unwatch(group.watcher);
+        }
+    }
+
+    /** Watches at the new member, and brings each listener to that member's state. */
+    void resume() {
+        deliveries.overNewLink();
+        List.copyOf(groups.values()).forEach(this::serve);
+    }
+
+    private void serve(WatchGroup group) {
+        StateMachine state = link.watch(group.watcher);
+        if (state != null) {
+            group.resume(state);
+        }
+    }
+
+    /** Returns what is watched, for people. */
+    List<String> names() {
+        return groups.keySet().stream()
+                .map(place -> place.absolute() + " (" + place.scope() + ")")
+                .toList();
+    }
+
+    /** Forgets all and returns them. */
+    List<ClientWatch> end() {
+        List<ClientWatch> watching = new ArrayList<>();
+        groups.values().forEach(group -> watching.addAll(group.watches()));
+        groups.clear();
+        return watching;
+    }
+}

@@ -1,0 +1,90 @@
+package io.quorate.inspector;
+
+import io.quorate.TimeoutExceededException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An answer of the backend that all pages share for a while, because it cannot be watched. Safe for use by many
+ * threads.
+ *
+ * @param <T> the answer
+ */
+final class CachedQuery<T> {
+
+    /** How long the first question waits for the backend. */
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
+
+    /** How long a failure keeps the next question from the backend. */
+    private static final Duration RETRY = Duration.ofSeconds(1);
+
+    private final Supplier<CompletableFuture<T>> question;
+    private final Duration lifetime;
+    private @Nullable CompletableFuture<T> latest;
+    private long asked;
+    private volatile @Nullable T known;
+
+    /**
+     * Creates it without an answer.
+     *
+     * @param lifetime how old an answer may be before the next question asks the backend again
+     */
+    CachedQuery(Supplier<CompletableFuture<T>> question, Duration lifetime) {
+        this.question = question;
+        this.lifetime = lifetime;
+    }
+
+    private synchronized CompletableFuture<T> ask() {
+        CompletableFuture<T> current = latest;
+        Duration pause = current != null && current.isCompletedExceptionally() ? RETRY : lifetime;
+        if (current == null || (current.isDone() && System.nanoTime() - asked > pause.toNanos())) {
+            asked = System.nanoTime();
+            current = question.get();
+            latest = current.whenComplete((answer, failure) -> {
+                if (answer != null) {
+                    known = answer;
+                }
+            });
+        }
+        return current;
+    }
+
+    /** Returns the latest answer without waiting, and lets the backend prepare the next one if it is old. */
+    Optional<T> known() {
+        CompletableFuture<T> unused = ask();
+        return Optional.ofNullable(known);
+    }
+
+    /**
+     * Waits until the backend has answered once.
+     *
+     * @throws TimeoutExceededException if that takes too long
+     * @throws CompletionException if the question failed
+     */
+    void await() throws InterruptedException {
+        CompletableFuture<T> answer = ask();
+        if (known != null) {
+            return;
+        }
+        try {
+            known = answer.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        } catch (TimeoutException e) {
+            throw new TimeoutExceededException("reading", PATIENCE, "the backend did not answer");
+        } catch (ExecutionException e) {
+            throw new CompletionException(e.getCause());
+        }
+    }
+
+    /** Forgets the answer after something has changed. */
+    synchronized void forget() {
+        latest = null;
+        known = null;
+    }
+}

@@ -1,0 +1,86 @@
+package io.quorate.inspector;
+
+import io.quorate.BackendUnavailableException;
+import io.quorate.Watcher;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Watches all recipes of one kind as long as a page asks for them. Safe for use by many threads.
+ *
+ * @param <T> the state of one recipe
+ */
+final class OnDemandWatch<T> {
+
+    /** How long the watcher lives after the last question. */
+    static final Duration UNUSED = Duration.ofSeconds(30);
+
+    /** How long the first question waits for the backend. */
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
+
+    private final Supplier<Watcher<SortedMap<String, T>>> opener;
+    private @Nullable Watcher<SortedMap<String, T>> watcher;
+    private long asked;
+    private boolean closed;
+
+    /** Creates it without a watcher, which the first question opens. */
+    OnDemandWatch(Supplier<Watcher<SortedMap<String, T>>> opener) {
+        this.opener = opener;
+    }
+
+    private synchronized Watcher<SortedMap<String, T>> watcher() {
+        if (closed) {
+            throw new IllegalStateException("the inspector is closed");
+        }
+        asked = System.nanoTime();
+        if (watcher == null) {
+            watcher = opener.get();
+        }
+        return watcher;
+    }
+
+    /** Returns the latest states by name, without waiting; none until the backend has answered. */
+    SortedMap<String, T> all() {
+        try {
+            return watcher().current();
+        } catch (BackendUnavailableException e) {
+            return Collections.emptySortedMap();
+        }
+    }
+
+    /**
+     * Waits until the backend has answered once.
+     *
+     * @throws io.quorate.TimeoutExceededException if that takes too long
+     */
+    void await() throws InterruptedException {
+        SortedMap<String, T> unused = watcher().await(PATIENCE);
+    }
+
+    /** Returns for how long the states may have been out of date. */
+    synchronized Duration age() {
+        return watcher == null ? Duration.ZERO : watcher.age();
+    }
+
+    synchronized void closeIfUnused() {
+        if (System.nanoTime() - asked > UNUSED.toNanos()) {
+            closeWatcher();
+        }
+    }
+
+    /** Closes the watcher. A question that is still in progress opens no other. */
+    synchronized void close() {
+        closed = true;
+        closeWatcher();
+    }
+
+    private synchronized void closeWatcher() {
+        if (watcher != null) {
+            watcher.close();
+            watcher = null;
+        }
+    }
+}

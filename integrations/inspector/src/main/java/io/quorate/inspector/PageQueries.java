@@ -1,0 +1,101 @@
+package io.quorate.inspector;
+
+import io.quorate.Quorate;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/** Answers the questions of the page, with the rows that it shows and no others. */
+final class PageQueries {
+
+    private final Map<String, Section<?>> sections;
+    private final StateCache observatory;
+    private final boolean actions;
+
+    PageQueries(Quorate quorate, StateCache observatory, boolean actions) {
+        this.sections = Sections.of(quorate, observatory);
+        this.observatory = observatory;
+        this.actions = actions;
+    }
+
+    /**
+     * Returns the rows of a section, the details of one of them, and what the other sections would show.
+     *
+     * @param parameters the {@code section}; a text to {@code search} for; {@code from} which row on, and how many
+     *     {@code rows}; {@code sort} to begin with the urgent ones; the name of one {@code item} to show in detail
+     * @throws IllegalArgumentException if a parameter makes no sense
+     */
+    Map<String, Object> answer(Map<String, String> parameters) throws InterruptedException {
+        String search = parameters.getOrDefault("search", "").toLowerCase(Locale.ROOT);
+        Section<?> section = sections.get(parameters.getOrDefault("section", ""));
+        if (section == null) {
+            throw new IllegalArgumentException("name a section: " + sections.keySet());
+        }
+        section.await();
+        Map<String, Object> answer = new LinkedHashMap<>();
+        add(answer, section, search, parameters);
+        Map<String, Object> matches = new LinkedHashMap<>();
+        sections.forEach((name, each) -> {
+            // Sessions are expensive to list.
+            if (each == section || !name.equals("SESSIONS")) {
+                matches.put(name, count(each, search));
+            }
+        });
+        answer.put("matches", matches);
+        answer.put("ageMillis", observatory.age().toMillis());
+        answer.put("actions", actions);
+        return answer;
+    }
+
+    /** Counts all, those that a search finds, and those with a problem. */
+    private static <T> Map<String, Integer> count(Section<T> section, String search) {
+        int found = 0;
+        int problems = 0;
+        for (Map.Entry<String, T> each : section.all().entrySet()) {
+            found += section.matches(each.getKey(), each.getValue(), search) ? 1 : 0;
+            problems += section.problem(each.getValue()).isPresent() ? 1 : 0;
+        }
+        return Map.of("found", found, "problems", problems);
+    }
+
+    private static <T> void add(
+            Map<String, Object> answer, Section<T> section, String search, Map<String, String> parameters)
+            throws InterruptedException {
+        Map<String, T> all = section.all();
+        List<Map.Entry<String, T>> found = new ArrayList<>();
+        for (Map.Entry<String, T> each : all.entrySet()) {
+            if (section.matches(each.getKey(), each.getValue(), search)) {
+                found.add(each);
+            }
+        }
+        if (parameters.containsKey("sort")) {
+            found.sort(Comparator.comparingInt(each -> -section.urgency(each.getValue())));
+        }
+        int from = Math.min(found.size(), Math.max(0, Integer.parseInt(parameters.getOrDefault("from", "0"))));
+        int rows = Math.min(Section.MOST, Math.max(0, Integer.parseInt(parameters.getOrDefault("rows", "50"))));
+        answer.put("total", found.size());
+        answer.put(
+                "rows",
+                found.subList(from, Math.min(found.size(), from + rows)).stream()
+                        .map(each -> row(section, each.getKey(), each.getValue()))
+                        .toList());
+        String item = parameters.get("item");
+        T chosen = item == null ? null : all.get(item);
+        if (item != null && chosen != null) {
+            Map<String, Object> details = row(section, item, chosen);
+            section.details(item, chosen, details);
+            answer.put("item", details);
+        }
+    }
+
+    private static <T> Map<String, Object> row(Section<T> section, String name, T state) {
+        Map<String, Object> row = new LinkedHashMap<>();
+        row.put("name", name);
+        section.problem(state).ifPresent(problem -> row.put("problem", problem));
+        section.row(state, row);
+        return row;
+    }
+}

@@ -1,0 +1,99 @@
+package io.quorate.inspector;
+
+import io.quorate.Admin.Kind;
+import io.quorate.Quorate;
+import io.quorate.breaker.BreakerSnapshot;
+import io.quorate.config.ConfigPublisher;
+import io.quorate.config.ConfigPublisher.Status.Instance;
+import io.quorate.group.GroupSnapshot;
+import io.quorate.job.JobSnapshot;
+import io.quorate.lease.QueueView;
+import io.quorate.shard.ShardMap;
+import io.quorate.spi.BackendView;
+import io.quorate.spi.OpenSession;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The state of the backend, as the inspector knows it. While a page is open, it watches the recipes, and asks for the
+ * members and sessions now and then.
+ *
+ * <p>Safe for use by many threads.
+ */
+final class StateCache implements AutoCloseable {
+
+    /** The kinds of recipes that have a queue of holders and waiters. */
+    private static final List<Kind> QUEUES =
+            List.of(Kind.LOCK, Kind.READ_WRITE_LOCK, Kind.SEMAPHORE, Kind.LEADERSHIP, Kind.JOB);
+
+    private static final Duration ROUND = Duration.ofSeconds(5);
+
+    final OnDemandWatch<BreakerSnapshot> breakers;
+    final OnDemandWatch<JobSnapshot> jobs;
+    final OnDemandWatch<GroupSnapshot> groups;
+    final OnDemandWatch<ShardMap> shards;
+    final OnDemandWatch<ConfigPublisher.Content> configs;
+    final OnDemandWatch<List<Instance>> configInstances;
+    final CachedQuery<BackendView> members;
+
+    /** To list the sessions, the backend reads all entries. */
+    final CachedQuery<List<OpenSession>> sessions;
+
+    private final Map<Kind, OnDemandWatch<QueueView>> queues = new EnumMap<>(Kind.class);
+    private final List<OnDemandWatch<?>> watchers;
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread thread = new Thread(task, "quorate-inspector-timer");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    StateCache(Quorate quorate) {
+        QUEUES.forEach(
+                kind -> queues.put(kind, new OnDemandWatch<>(() -> quorate.admin().watchQueues(kind))));
+        breakers = new OnDemandWatch<>(quorate.admin()::watchCircuitBreakers);
+        jobs = new OnDemandWatch<>(quorate.admin()::watchJobs);
+        groups = new OnDemandWatch<>(quorate.admin()::watchGroups);
+        shards = new OnDemandWatch<>(quorate.admin()::watchShards);
+        configs = new OnDemandWatch<>(quorate.admin()::watchConfigs);
+        configInstances = new OnDemandWatch<>(quorate.admin()::watchConfigInstances);
+        members = new CachedQuery<>(quorate.admin()::describe, Duration.ofSeconds(2));
+        sessions = new CachedQuery<>(quorate.admin()::sessions, Duration.ofSeconds(10));
+        watchers = new ArrayList<>(List.of(breakers, jobs, groups, shards, configs, configInstances));
+        watchers.addAll(queues.values());
+        timer.scheduleWithFixedDelay(
+                () -> watchers.forEach(OnDemandWatch::closeIfUnused),
+                ROUND.toNanos(),
+                ROUND.toNanos(),
+                TimeUnit.NANOSECONDS);
+    }
+
+    /**
+     * Returns the queues of a kind.
+     *
+     * @throws IllegalArgumentException if it has none
+     */
+    OnDemandWatch<QueueView> queues(Kind kind) {
+        OnDemandWatch<QueueView> found = queues.get(kind);
+        if (found == null) {
+            throw new IllegalArgumentException(kind + " has no queue");
+        }
+        return found;
+    }
+
+    /** Returns for how long what is shown may have been out of date. */
+    Duration age() {
+        return watchers.stream().map(OnDemandWatch::age).max(Duration::compareTo).orElse(Duration.ZERO);
+    }
+
+    @Override
+    public void close() {
+        timer.shutdownNow();
+        watchers.forEach(OnDemandWatch::close);
+    }
+}
