@@ -91,7 +91,7 @@ final class ChangeRequests {
     /** Called on each tick. */
     void update(Member member) {
         all.removeIf(request -> request.done.isDone());
-        if (member.life() == Lifecycle.HALTED) {
+        if (member.lifecycle() == Lifecycle.HALTED) {
             fail(new IllegalStateException("member " + member.id() + " has halted: look at its status"));
         } else if (member.isServing()) {
             all.forEach(request -> prepareAndAsk(member, request));

@@ -81,7 +81,7 @@ record EnsembleChanges(
                             id,
                             address,
                             identity,
-                            objection -> objection.ifPresentOrElse(
+                            refusal -> refusal.ifPresentOrElse(
                                     why -> result.completeExceptionally(new IllegalStateException(why)),
                                     () -> result.complete(change)));
         } catch (IllegalStateException | IllegalArgumentException e) {

@@ -61,13 +61,13 @@ public final class EnsembleMember implements AutoCloseable {
     /** A connection that is silent for longer is given up; the leader's heartbeats are watched beside that. */
     private static final int SILENT_ELECTIONS = 2;
 
-    private static final int LIFE_SHIFT = 20;
+    private static final int INCARNATION_SHIFT = 20;
 
     private final MemberOptions config;
     private final SecureRandom random;
-    private final long life;
+    private final long incarnation;
     private final AddressBook addresses;
-    private final MemberSupervisor membership;
+    private final MemberSupervisor supervisor;
     private final EnsembleDirectory directory;
     private final Host host;
     private final PeerTrust trust;
@@ -90,11 +90,12 @@ public final class EnsembleMember implements AutoCloseable {
         UUID cluster = clusterId(config.cluster());
         this.random = new SecureRandom();
         // Greater than that of any earlier life, unless the clock was set back, and different from it even then.
-        this.life = (environment.wallMillis(id).getAsLong() << LIFE_SHIFT) | random.nextInt(1 << LIFE_SHIFT);
+        this.incarnation =
+                (environment.wallMillis(id).getAsLong() << INCARNATION_SHIFT) | random.nextInt(1 << INCARNATION_SHIFT);
         this.addresses = new AddressBook(config.addresses());
-        this.membership = new MemberSupervisor(config, addresses, this::network);
+        this.supervisor = new MemberSupervisor(config, addresses, this::network);
         this.directory = EnsembleDirectory.ofOneMember(
-                new DirectoryDisks(config.directory()), config.members().size(), cluster, () -> membership.beginsAsNew);
+                new DirectoryDisks(config.directory()), config.members().size(), cluster, () -> supervisor.beginsAsNew);
         this.host = new Host(
                 "member-" + id,
                 config.common(),
@@ -104,24 +105,24 @@ public final class EnsembleMember implements AutoCloseable {
                 member -> network().endpoint(member),
                 environment,
                 random,
-                membership);
+                supervisor);
         this.trust = new PeerTrust(config, random, environment.wallMillis(id));
         this.changes = new EnsembleChanges(
                 environment.loggers().getLogger(EnsembleMember.class.getName()),
                 config,
                 trust,
-                membership,
+                supervisor,
                 this::network,
                 () -> host.newEventLoop("changes of member " + id));
         this.network = networks.apply(new TcpSettings(
                 cluster,
                 id,
-                life,
+                incarnation,
                 config.listenAddress(),
                 addresses,
                 trust.security,
                 config.electionTimeout().multipliedBy(SILENT_ELECTIONS),
-                () -> membership.standing,
+                () -> supervisor.bootstrapStatus,
                 random,
                 environment.monotonicNanos(id),
                 host.driving(),
@@ -228,7 +229,7 @@ public final class EnsembleMember implements AutoCloseable {
         if (unused && config.bootstrap()) {
             boolean mayBegin =
                     config.namesInitialMembers() && directory.initialIds().size() == size;
-            membership.waitsForOthers(mayBegin);
+            supervisor.waitsForOthers(mayBegin);
             askOthers(mayBegin);
             return;
         }
@@ -238,7 +239,7 @@ public final class EnsembleMember implements AutoCloseable {
                             + " has the data",
                     config.id());
         }
-        host.startMembers(life);
+        host.startMembers(incarnation);
     }
 
     /** Returns the loop that drives this member, for tests. */
@@ -282,9 +283,9 @@ public final class EnsembleMember implements AutoCloseable {
 
     private void askOthers(boolean mayBegin) {
         try {
-            network.probeAll(mayBegin, standing -> {
-                membership.beginAs(standing);
-                host.startMembers(life);
+            network.probeAll(mayBegin, bootstrapStatus -> {
+                supervisor.beginAs(bootstrapStatus);
+                host.startMembers(incarnation);
             });
         } catch (IllegalStateException e) {
             throw new BackendUnavailableException(
@@ -343,7 +344,7 @@ public final class EnsembleMember implements AutoCloseable {
                 clients.close();
             }
             host.close(Member::stop, network::close);
-            membership.changes.fail(new IllegalStateException("member " + config.id() + " has stopped"));
+            supervisor.changes.fail(new IllegalStateException("member " + config.id() + " has stopped"));
             management.unregister();
         } finally {
             lifecycle.unlock();
@@ -382,12 +383,12 @@ public final class EnsembleMember implements AutoCloseable {
         if (!host.isStarted()) {
             throw new IllegalStateException("this member is not started; start it first");
         }
-        return membership.awaitServing(TimeUnit.NANOSECONDS.convert(timeout));
+        return supervisor.awaitServing(TimeUnit.NANOSECONDS.convert(timeout));
     }
 
     /** Returns what this member looked like a moment ago. Never blocks. */
     public MemberStatus status() {
-        return membership.status();
+        return supervisor.status();
     }
 
     /**
@@ -395,7 +396,7 @@ public final class EnsembleMember implements AutoCloseable {
      * whether they lead and whether it is connected to them. Never blocks.
      */
     public BackendView describe() {
-        return membership.describe();
+        return supervisor.describe();
     }
 
     /**
@@ -411,7 +412,7 @@ public final class EnsembleMember implements AutoCloseable {
         lifecycle.lock();
         try {
             host.checkOpen();
-            return management.register(server, figures());
+            return management.register(server, metrics());
         } finally {
             lifecycle.unlock();
         }
@@ -421,8 +422,8 @@ public final class EnsembleMember implements AutoCloseable {
      * Returns the figures that {@link #register} shows over JMX, for other monitoring. Each call of their methods
      * returns the present value.
      */
-    public EnsembleMemberMXBean figures() {
-        return new MemberAttributes(config, membership, network);
+    public EnsembleMemberMXBean metrics() {
+        return new MemberAttributes(config, supervisor, network);
     }
 
     // ---- the members of the ensemble
@@ -529,7 +530,7 @@ public final class EnsembleMember implements AutoCloseable {
 
     /** Returns the id of the member that leads as far as this one knows, 0 if none. */
     public int leader() {
-        return membership.known().leader();
+        return supervisor.known().leader();
     }
 
     /**

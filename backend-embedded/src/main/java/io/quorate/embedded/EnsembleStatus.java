@@ -64,12 +64,12 @@ final class EnsembleStatus extends Host.Supervisor {
 
     private void lookWhetherStarted(List<Member> running) {
         // A member that still reads its directory may find a mistake there.
-        if (running.stream().anyMatch(member -> member.life() == Lifecycle.RECOVERING)) {
+        if (running.stream().anyMatch(member -> member.lifecycle() == Lifecycle.RECOVERING)) {
             return;
         }
         for (Member member : running) {
             Throwable failure = member.failure();
-            if (member.life() == Lifecycle.HALTED && failure != null && preventsStart(failure, running)) {
+            if (member.lifecycle() == Lifecycle.HALTED && failure != null && preventsStart(failure, running)) {
                 update(running);
                 started.completeExceptionally(failure);
             }
@@ -77,7 +77,7 @@ final class EnsembleStatus extends Host.Supervisor {
         if (running.stream().anyMatch(Member::takesWrites)) {
             update(running);
             started.complete(null);
-        } else if (running.stream().allMatch(member -> member.life() == Lifecycle.RUNNING)) {
+        } else if (running.stream().allMatch(member -> member.lifecycle() == Lifecycle.RUNNING)) {
             checkForLostData(running);
         }
     }
@@ -86,8 +86,9 @@ final class EnsembleStatus extends Host.Supervisor {
      * The other members make up for a disk that fails. A wrong directory is a mistake that an operator must correct.
      */
     private boolean preventsStart(Throwable failure, List<Member> running) {
-        long halted =
-                running.stream().filter(member -> member.life() == Lifecycle.HALTED).count();
+        long halted = running.stream()
+                .filter(member -> member.lifecycle() == Lifecycle.HALTED)
+                .count();
         return options.members() - halted < quorum() || DataDirectoryException.isMistake(failure);
     }
 

@@ -206,18 +206,18 @@ final class Host implements ServedEnsemble {
      * Starts all members of this process, and does not wait. The number of this life must be greater than that of any
      * earlier one.
      */
-    void startMembers(long life) {
-        frontEnd.submit(() -> slots.forEach(slot -> start(slot, life)));
+    void startMembers(long incarnation) {
+        frontEnd.submit(() -> slots.forEach(slot -> start(slot, incarnation)));
     }
 
-    private void start(MemberSlot slot, long life) {
+    private void start(MemberSlot slot, long incarnation) {
         if (ending) {
             return;
         }
         int id = slot.id();
         List<Integer> initial = isWhole || directory == null ? options.ids() : directory.initialIds();
         MemberSettings settings = new MemberSettings(
-                ZabConfig.of(id, life, initial, isWhole ? ZabConfig.OLDEST_FORMAT : ZabConfig.NEWEST_FORMAT),
+                ZabConfig.of(id, incarnation, initial, isWhole ? ZabConfig.OLDEST_FORMAT : ZabConfig.NEWEST_FORMAT),
                 TreeLimits.DEFAULT,
                 options.snapshotRecords(),
                 options.snapshotBytes(),

@@ -87,11 +87,11 @@ final class MemberProperties {
             throw new IOException(
                     printable(file + " does not exist; write it as the operations page says, or name another file"), e);
         } catch (IllegalArgumentException e) {
-            throw told(e) ? e : refused(String.valueOf(e.getMessage()), e);
+            throw namesTheFile(e) ? e : refused(String.valueOf(e.getMessage()), e);
         }
     }
 
-    private boolean told(IllegalArgumentException e) {
+    private boolean namesTheFile(IllegalArgumentException e) {
         return String.valueOf(e.getMessage()).startsWith(file + ": ");
     }
 
@@ -305,7 +305,7 @@ final class MemberProperties {
                     printable(file + ": key.file names " + from + ", which cannot be used: " + e.getMessage()), e);
         } catch (IllegalArgumentException e) {
             // That of the digits would show a part of the key, which is not the cause of anything.
-            throw told(e) ? e : refused(names + unusable(e) + remedy);
+            throw namesTheFile(e) ? e : refused(names + unusable(e) + remedy);
         }
     }
 

@@ -90,7 +90,7 @@ public record MemberStatus(
                 member.state().digest(),
                 member.serving().sessions(),
                 StateStatus.of(member),
-                member.diskFigures().map(Disk::of),
+                member.diskMetrics().map(Disk::of),
                 member.alerts().stream().reduce((first, second) -> first + "; " + second),
                 Optional.ofNullable(member.failure()).map(MemberStatus::describe));
     }
@@ -108,7 +108,7 @@ public record MemberStatus(
     }
 
     private static Condition conditionOf(Member member) {
-        return switch (member.life()) {
+        return switch (member.lifecycle()) {
             case RECOVERING -> Condition.RECOVERING;
             case RUNNING, STOPPING, CLOSING -> Condition.RUNNING;
             case STOPPED -> Condition.STOPPED;
@@ -117,7 +117,7 @@ public record MemberStatus(
     }
 
     private static BackendView.Role roleOf(Member member) {
-        if (member.life() != Lifecycle.RUNNING && member.life() != Lifecycle.STOPPING) {
+        if (member.lifecycle() != Lifecycle.RUNNING && member.lifecycle() != Lifecycle.STOPPING) {
             return BackendView.Role.UNREACHABLE;
         }
         if (!member.isServing()) {
@@ -169,12 +169,12 @@ public record MemberStatus(
      */
     public record Disk(long forces, long slowForces, Duration last, Duration longest) {
 
-        static Disk of(DiskMetrics figures) {
+        static Disk of(DiskMetrics metrics) {
             return new Disk(
-                    figures.forces(),
-                    figures.slowForces(),
-                    Duration.ofNanos(figures.lastNanos()),
-                    Duration.ofNanos(figures.longestNanos()));
+                    metrics.forces(),
+                    metrics.slowForces(),
+                    Duration.ofNanos(metrics.lastNanos()),
+                    Duration.ofNanos(metrics.longestNanos()));
         }
     }
 }

@@ -31,7 +31,7 @@ final class MemberSupervisor extends Host.Supervisor {
     private static final Logger log = EscapingLogger.of(EnsembleMember.class);
 
     /** After so many ticks without a leader, the member reports what is missing. */
-    private static final int TICKS_OF_PATIENCE = 5 * Host.TICKS_PER_ELECTION;
+    private static final int LEADERLESS_WARNING_TICKS = 5 * Host.TICKS_PER_ELECTION;
 
     /**
      * The state of a member and of its ensemble, as the member knew them at one moment.
@@ -56,7 +56,7 @@ final class MemberSupervisor extends Host.Supervisor {
     private final Condition servingChanged = lock.newCondition();
     private boolean serving;
     private boolean over;
-    private int ticksInVain;
+    private int leaderlessTicks;
     private List<String> mistakes = List.of();
     private long refusedAsTwin;
 
@@ -67,7 +67,7 @@ final class MemberSupervisor extends Host.Supervisor {
     volatile boolean beginsAsNew;
 
     /** The answer to other members, which ask for it before they begin. */
-    volatile BootstrapStatus standing = BootstrapStatus.UNKNOWN;
+    volatile BootstrapStatus bootstrapStatus = BootstrapStatus.UNKNOWN;
 
     private volatile Known known;
 
@@ -189,7 +189,7 @@ final class MemberSupervisor extends Host.Supervisor {
             log.info("member {} begins a new cluster with all others", config.id());
         }
         beginsAsNew = others == BootstrapStatus.NEW;
-        standing = beginsAsNew ? BootstrapStatus.NEW : BootstrapStatus.UNKNOWN;
+        bootstrapStatus = beginsAsNew ? BootstrapStatus.NEW : BootstrapStatus.UNKNOWN;
     }
 
     // ---- observing the member
@@ -198,8 +198,8 @@ final class MemberSupervisor extends Host.Supervisor {
     boolean onRound(List<Member> running) {
         // There is one at most.
         running.forEach(member -> {
-            if (standing != BootstrapStatus.ESTABLISHED) {
-                standing = standingOf(member);
+            if (bootstrapStatus != BootstrapStatus.ESTABLISHED) {
+                bootstrapStatus = bootstrapStatusOf(member);
             }
             if (!started.isDone()) {
                 lookWhetherStarted(member);
@@ -215,9 +215,9 @@ final class MemberSupervisor extends Host.Supervisor {
      * A member that has been started but has no record has nothing to lose, unless it has lost it: so those that begin
      * a cluster together may begin one after another.
      */
-    private BootstrapStatus standingOf(Member member) {
-        if (member.life() == Lifecycle.RECOVERING) {
-            return standing;
+    private BootstrapStatus bootstrapStatusOf(Member member) {
+        if (member.lifecycle() == Lifecycle.RECOVERING) {
+            return bootstrapStatus;
         } else if (member.logEnd() > 0) {
             return BootstrapStatus.ESTABLISHED;
         }
@@ -226,10 +226,10 @@ final class MemberSupervisor extends Host.Supervisor {
 
     private void lookWhetherStarted(Member member) {
         Throwable failure = member.failure();
-        if (member.life() == Lifecycle.HALTED && failure != null) {
+        if (member.lifecycle() == Lifecycle.HALTED && failure != null) {
             publish(member);
             started.completeExceptionally(failure);
-        } else if (member.life() != Lifecycle.RECOVERING) {
+        } else if (member.lifecycle() != Lifecycle.RECOVERING) {
             started.complete(null);
         }
     }
@@ -239,14 +239,14 @@ final class MemberSupervisor extends Host.Supervisor {
      * may begin a cluster.
      */
     private void waitForLeader(Member member) {
-        boolean inVain = member.life() == Lifecycle.RUNNING && member.leader() == 0;
-        ticksInVain = inVain ? ticksInVain + 1 : 0;
-        if (ticksInVain == TICKS_OF_PATIENCE) {
+        boolean isLeaderless = member.lifecycle() == Lifecycle.RUNNING && member.leader() == 0;
+        leaderlessTicks = isLeaderless ? leaderlessTicks + 1 : 0;
+        if (leaderlessTicks == LEADERLESS_WARNING_TICKS) {
             log.warn("{}", whatIsMissing(member));
         }
-        if (ticksInVain % TICKS_OF_PATIENCE == 0) {
+        if (leaderlessTicks % LEADERLESS_WARNING_TICKS == 0) {
             long refused = network.get().refusedAsTwin();
-            if (ticksInVain > TICKS_OF_PATIENCE && refused > refusedAsTwin) {
+            if (leaderlessTicks > LEADERLESS_WARNING_TICKS && refused > refusedAsTwin) {
                 // If the other process had died, its connections would have ended by now. This one must not wait for
                 // its next restart to take its place.
                 member.halt("another process runs as member " + config.id() + " of cluster " + config.cluster()
@@ -316,7 +316,7 @@ final class MemberSupervisor extends Host.Supervisor {
 
     /** Compares the configuration with the members of the ensemble, and logs each new mistake. */
     private void checkConfiguration(Member member) {
-        List<String> found = hasData(member) && member.life() == Lifecycle.RUNNING
+        List<String> found = hasData(member) && member.lifecycle() == Lifecycle.RUNNING
                 ? mistakesFor(membersOf(member).voters())
                 : List.of();
         found.stream().filter(what -> !mistakes.contains(what)).forEach(what -> log.warn("{}", what));
@@ -344,7 +344,7 @@ final class MemberSupervisor extends Host.Supervisor {
 
     private void publish(Member member) {
         MemberStatus present = MemberStatus.of(member);
-        if (ticksInVain >= TICKS_OF_PATIENCE && member.leader() == 0) {
+        if (leaderlessTicks >= LEADERLESS_WARNING_TICKS && member.leader() == 0) {
             present = present.withAlert(whatIsMissing(member));
         }
         for (String mistake : mistakes) {
@@ -358,7 +358,7 @@ final class MemberSupervisor extends Host.Supervisor {
                 member.logEnd(),
                 member.peer().commitIndex(),
                 member.peer().behind());
-        publish(now, member.isServing(), member.life().isOver());
+        publish(now, member.isServing(), member.lifecycle().isOver());
     }
 
     private void publish(Known now, boolean nowServing, boolean nowOver) {

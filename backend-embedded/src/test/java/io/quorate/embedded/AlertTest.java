@@ -89,7 +89,7 @@ class AlertTest {
         abstract void begin(DurableEnsemble ensemble, Path files) throws IOException;
 
         void end(DurableEnsemble ensemble) {
-            ensemble.disk(MEMBER).mend();
+            ensemble.disk(MEMBER).healAll();
         }
     }
 

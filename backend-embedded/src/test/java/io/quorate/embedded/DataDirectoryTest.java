@@ -475,7 +475,7 @@ final class DataDirectoryTest {
             assertThat(ensemble.ensemble()
                             .host()
                             .onLoop(() ->
-                                    ensemble.ensemble().host().members().get(0).life()))
+                                    ensemble.ensemble().host().members().get(0).lifecycle()))
                     .isEqualTo(Lifecycle.RUNNING);
         }
     }

@@ -45,7 +45,7 @@ final class DiskFaultTest {
     private static void mendAndRestart(DurableEnsemble ensemble, int id) {
         ensemble.stop(id);
         assertThat(ensemble.status(id).condition()).isEqualTo(MemberStatus.Condition.STOPPED);
-        ensemble.disk(id).mend();
+        ensemble.disk(id).healAll();
         ensemble.start(id);
         ensemble.commonDigest();
         ensemble.eventually(
@@ -61,7 +61,7 @@ final class DiskFaultTest {
             ensemble.write("a", "2");
             awaitFailed(ensemble, follower, "Input/output error");
             // An fsync that succeeds later proves nothing about the pages that the first one lost.
-            ensemble.disk(follower).mend();
+            ensemble.disk(follower).healAll();
             ensemble.write("a", "3");
             assertThat(ensemble.status(follower).condition()).isEqualTo(MemberStatus.Condition.FAILED);
             mendAndRestart(ensemble, follower);
@@ -120,7 +120,7 @@ final class DiskFaultTest {
         ensemble.write("a", "2");
         awaitFailed(ensemble, follower, "Input/output error");
         ensemble.ensemble().close();
-        ensemble.disk(follower).mend();
+        ensemble.disk(follower).healAll();
         try (DurableEnsemble again = ensemble(3).start()) {
             assertThat(again.read("a")).contains("2");
         }
@@ -288,7 +288,7 @@ final class DiskFaultTest {
             ensemble.start(other);
             ensemble.eventually(() -> isWritten(ensemble, "a", "3"), "writes are taken again");
             awaitLooking(ensemble, aside, "stands aside");
-            ensemble.disk(aside).mend();
+            ensemble.disk(aside).healAll();
             ensemble.commonDigest();
         }
     }
@@ -305,8 +305,8 @@ final class DiskFaultTest {
             awaitLooking(ensemble, leader, "stands aside");
             awaitLooking(ensemble, largest, "stands aside");
             ensemble.eventually(() -> isWritten(ensemble, "a", "2"), "the others take writes");
-            ensemble.disk(leader).mend();
-            ensemble.disk(largest).mend();
+            ensemble.disk(leader).healAll();
+            ensemble.disk(largest).healAll();
             ensemble.commonDigest();
         }
     }
@@ -317,7 +317,7 @@ final class DiskFaultTest {
             ensemble.write("a", "1");
             int follower = fillAFollower(ensemble);
             ensemble.write("a", "2");
-            ensemble.disk(follower).mend();
+            ensemble.disk(follower).healAll();
             awaitRole(ensemble, follower, BackendView.Role.FOLLOWER);
             ensemble.commonDigest();
             assertThat(ensemble.read("a")).contains("2");
@@ -335,7 +335,7 @@ final class DiskFaultTest {
             }
             awaitLooking(ensemble, leader, "the disk is full");
             assertThat(ensemble.leader()).isNotEqualTo(leader);
-            ensemble.disk(leader).mend();
+            ensemble.disk(leader).healAll();
             ensemble.commonDigest();
             assertThat(ensemble.status(leader).condition()).isEqualTo(MemberStatus.Condition.RUNNING);
         }
@@ -359,7 +359,7 @@ final class DiskFaultTest {
             assertThat(ensemble.read("a")).as("reads go on").contains("1");
             ensemble.eventually(() -> isRefused(others.remove()), "further writes are refused");
             assertThat(pending).isNotDone();
-            ensemble.disk(1).mend();
+            ensemble.disk(1).healAll();
             DurableEnsemble.await(pending);
             ensemble.eventually(() -> isWritten(ensemble, "a", "2"), "writes are taken again");
         }
@@ -386,7 +386,7 @@ final class DiskFaultTest {
             ensemble.disk(follower).fillSnapshots();
             ensemble.start(follower);
             awaitLooking(ensemble, follower, "the disk is full");
-            ensemble.disk(follower).mend();
+            ensemble.disk(follower).healAll();
             ensemble.commonDigest();
         }
     }
@@ -413,7 +413,7 @@ final class DiskFaultTest {
             awaitAnotherLeader(ensemble, leader);
             ensemble.eventually(() -> ensemble.status(leader).alert().isPresent(), "the alert is told");
             ensemble.write("a", "3");
-            ensemble.disk(leader).mend();
+            ensemble.disk(leader).healAll();
             ensemble.commonDigest();
             assertThat(ensemble.status(leader).condition()).isEqualTo(MemberStatus.Condition.RUNNING);
             // The status is that of a moment ago, which may be before the disk answered.
@@ -452,7 +452,7 @@ final class DiskFaultTest {
             ensemble.write("a", "3");
             ensemble.eventually(
                     () -> applied(ensemble, follower) >= before + 2, "its own clients see what a quorum has stored");
-            ensemble.disk(follower).mend();
+            ensemble.disk(follower).healAll();
             ensemble.commonDigest();
         }
     }
@@ -471,7 +471,7 @@ final class DiskFaultTest {
             long held = ensemble.status(follower).applied();
             ensemble.write("a", "2");
             assertThat(ensemble.status(follower).applied()).isEqualTo(held);
-            ensemble.disk(follower).mend();
+            ensemble.disk(follower).healAll();
             ensemble.commonDigest();
             ensemble.eventually(() -> ensemble.status(follower).alert().isEmpty(), "the alert is over");
         }

@@ -107,7 +107,7 @@ final class DivergenceTest {
                             .filter(alert -> alert.contains("the disk stalls") && alert.contains("QUARANTINED"))
                             .isPresent(),
                     "both are told");
-            ensemble.disk(follower).mend();
+            ensemble.disk(follower).healAll();
         }
     }
 

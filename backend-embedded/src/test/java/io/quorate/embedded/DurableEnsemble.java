@@ -275,7 +275,7 @@ final class DurableEnsemble implements AutoCloseable {
                     // Before there is a leader, members have the same state because none has applied anything.
                     return running.size() == members
                             && running.stream().anyMatch(Member::takesWrites)
-                            && running.stream().allMatch(member -> member.life() == Lifecycle.RUNNING)
+                            && running.stream().allMatch(member -> member.lifecycle() == Lifecycle.RUNNING)
                             && running.stream().map(Member::applied).distinct().count() == 1
                             && running.stream()
                                             .map(member -> member.state().digest())
@@ -367,7 +367,7 @@ final class DurableEnsemble implements AutoCloseable {
 
     @Override
     public void close() {
-        disks.values().forEach(FaultyDisk::mend);
+        disks.values().forEach(FaultyDisk::healAll);
         ensemble.close();
     }
 }

@@ -205,7 +205,7 @@ class EmbeddedEnsembleTest {
         ensemble.start();
         ClientSession session = (ClientSession) open();
         Writers.await(session.commit(Commit.builder().create(KEY, null).build()));
-        session.interfere(message -> Interference.Fate.BREAKS_CONNECTION);
+        session.interfere(message -> Interference.Delivery.BREAKS_CONNECTION);
         List<CompletableFuture<CommitResult>> admitted = new ArrayList<>();
         CompletableFuture<CommitResult> last = update(session);
         while (!last.isCompletedExceptionally()) {
@@ -229,7 +229,7 @@ class EmbeddedEnsembleTest {
         Writers.await(session.commit(Commit.builder().create(KEY, null).build()));
         Key queue = Key.of("queue");
         Ticket ticket = Writers.await(session.enqueue(queue, "x", null));
-        session.interfere(message -> Interference.Fate.BREAKS_CONNECTION);
+        session.interfere(message -> Interference.Delivery.BREAKS_CONNECTION);
         CompletableFuture<CommitResult> last = update(session);
         while (!last.isCompletedExceptionally()) {
             last = update(session);
@@ -259,7 +259,7 @@ class EmbeddedEnsembleTest {
             var write = session.commit(
                     Commit.builder().update(KEY, Bytes.utf8(String.valueOf(i))).build());
             if (i % 2 == 0) {
-                session.interfere(message -> Interference.Fate.BREAKS_CONNECTION);
+                session.interfere(message -> Interference.Delivery.BREAKS_CONNECTION);
                 session.interfere(null);
             }
             assertThat(Writers.await(read).orElseThrow().value()).isEqualTo(Bytes.utf8(before));

@@ -142,12 +142,12 @@ final class EmbeddedFixture implements BackendFixture {
 
     @Override
     public void cut(Session session) {
-        interfere(session, message -> Interference.Fate.BREAKS_CONNECTION);
+        interfere(session, message -> Interference.Delivery.BREAKS_CONNECTION);
     }
 
     @Override
     public void hang(Session session) {
-        interfere(session, message -> Interference.Fate.IS_LOST);
+        interfere(session, message -> Interference.Delivery.IS_LOST);
     }
 
     @Override

@@ -45,12 +45,12 @@ final class FaultyDisk {
         usable = bytes;
     }
 
-    /** Every fsync takes until {@link #mend}. */
+    /** Every fsync takes until {@link #healAll}. */
     void stall() {
         stall = new CountDownLatch(1);
     }
 
-    void mend() {
+    void healAll() {
         failsForce = false;
         failsWrite = false;
         full = false;

@@ -162,7 +162,7 @@ class ShardFiguresTest {
         Duration best = Figures.best(goal, () -> {
             ClientSession session = (ClientSession) clients.get(0).session().join();
             long start = System.nanoTime();
-            session.interfere(message -> Interference.Fate.IS_LOST);
+            session.interfere(message -> Interference.Delivery.IS_LOST);
             await(
                     "b and c serve all shards",
                     () -> owners.get(1).shards().size() + owners.get(2).shards().size() == 1024);

@@ -185,8 +185,8 @@ final class CommitOperation extends SlottedWrite {
     }
 
     private QuorateException guardFailure(int index, Code code) {
-        boolean judged = code == Code.NONODE || code == Code.BADVERSION;
-        return judged
+        boolean isGuardFailure = code == Code.NONODE || code == Code.BADVERSION;
+        return isGuardFailure
                 ? CommitFailedException.guardFailed(index, commit.guards().get(index))
                 : Replies.failure(
                         code, "a guard on " + commit.guards().get(index).key());

@@ -85,7 +85,7 @@ final class EnqueueOperation extends SlottedWrite {
     private long revision;
 
     /** The reason why the deepest missing level could not be created. */
-    private @Nullable QuorateException obstacle;
+    private @Nullable QuorateException parentFailure;
 
     /**
      * Creates it.
@@ -220,7 +220,7 @@ final class EnqueueOperation extends SlottedWrite {
         if (queues.stream().anyMatch(queue -> queue.own == null)) {
             // An operator deleted a ticket while the reply was lost. The caller does not know of it yet, so take
             // others.
-            giveBack();
+            removeTickets();
             send();
         } else if (queues.stream().anyMatch(Queue::isAtItsEnd)) {
             restartQueues();
@@ -242,7 +242,7 @@ final class EnqueueOperation extends SlottedWrite {
     }
 
     /** Removes the tickets. The next attempt uses another name, so that it does not mistake these for its own. */
-    private void giveBack() {
+    private void removeTickets() {
         removeAll();
         queues.forEach(queue -> queue.own = null);
         revision = 0;
@@ -268,7 +268,7 @@ final class EnqueueOperation extends SlottedWrite {
                 .filter(Queue::isAtItsEnd)
                 .map(queue -> queue.path)
                 .toList();
-        giveBack();
+        removeTickets();
         // This operation has no ticket yet, so reads for the session's tickets in the queue must not wait for it.
         context.dispatcher().letPass(this);
         context.removals().send();
@@ -313,8 +313,8 @@ final class EnqueueOperation extends SlottedWrite {
         if (step.purpose() == CommitPlan.Purpose.AHEAD) {
             send();
         } else if (step.purpose() == CommitPlan.Purpose.CHANGE && code == Code.NONODE) {
-            if (obstacle != null) {
-                failNow(obstacle);
+            if (parentFailure != null) {
+                failNow(parentFailure);
                 return;
             }
             createContainers();
@@ -353,11 +353,11 @@ final class EnqueueOperation extends SlottedWrite {
         Code outcome = Replies.outcome(code, results);
         boolean isOfStripe = Replies.firstFailure(results) == 1;
         if (isOfStripe && outcome == Code.NONODE) {
-            obstacle = missingLayout();
+            parentFailure = missingLayout();
         } else if (outcome == Code.NOCHILDRENFOREPHEMERALS) {
-            obstacle = CommitFailedException.parentIsOwned(0, queue);
+            parentFailure = CommitFailedException.parentIsOwned(0, queue);
         } else if (outcome != Code.OK && outcome != Code.NODEEXISTS && outcome != Code.NONODE) {
-            obstacle = Replies.failure(outcome, "creating " + level + " for the queue " + queue);
+            parentFailure = Replies.failure(outcome, "creating " + level + " for the queue " + queue);
         }
     }
 

@@ -77,7 +77,7 @@ final class EntriesWatch extends ServedWatch implements SubtreeReader.Listener {
     }
 
     @Override
-    public boolean owesBefore(long revision) {
+    public boolean hasUndeliveredBefore(long revision) {
         return isInitialDelivered() && oldestDue < revision;
     }
 

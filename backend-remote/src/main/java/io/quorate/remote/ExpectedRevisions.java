@@ -33,7 +33,7 @@ final class ExpectedRevisions {
 
     private final SessionContext context;
     private final List<Expectation> required = new ArrayList<>();
-    private final Set<Expectation> hopeless = new HashSet<>();
+    private final Set<Expectation> unsatisfiable = new HashSet<>();
     private Renewal.@Nullable Barrier barrier;
     private boolean behindBarrier;
 
@@ -58,7 +58,7 @@ final class ExpectedRevisions {
         boolean known = true;
         Map<Integer, Integer> stripeVersions = new TreeMap<>();
         for (Expectation expectation : required) {
-            known &= hopeless.contains(expectation) || agree(expectation, stripeVersions);
+            known &= unsatisfiable.contains(expectation) || agree(expectation, stripeVersions);
         }
         if (!known) {
             lookUp(commit);
@@ -120,24 +120,24 @@ final class ExpectedRevisions {
         }
         boolean fresh = before != null && before.isAcknowledged();
         for (int i = 0; i < wanted.size(); i++) {
-            judge(wanted.get(i), results.get(stripes.size() + i), fresh);
+            evaluate(wanted.get(i), results.get(stripes.size() + i), fresh);
         }
         return true;
     }
 
-    private void judge(Expectation expectation, OpResult read, boolean fresh) {
+    private void evaluate(Expectation expectation, OpResult read, boolean fresh) {
         if (read instanceof OpResult.GetDataResult found) {
             long revision = found.getStat().getMzxid();
             context.stripes()
                     .observed(expectation.path(), revision, found.getStat().getVersion());
             if (revision > expectation.revision() || (fresh && revision != expectation.revision())) {
-                hopeless.add(expectation);
+                unsatisfiable.add(expectation);
             } else if (revision < expectation.revision()) {
                 behindBarrier = true;
             }
         } else if (fresh || Replies.code(read) != Code.NONODE) {
             // The client may not read the key, so the commit must fail there.
-            hopeless.add(expectation);
+            unsatisfiable.add(expectation);
         } else {
             behindBarrier = true;
         }
@@ -150,7 +150,7 @@ final class ExpectedRevisions {
         }
         Map<Integer, Integer> versions = new TreeMap<>();
         for (Expectation expectation : required) {
-            if (!hopeless.contains(expectation)) {
+            if (!unsatisfiable.contains(expectation)) {
                 agree(expectation, versions);
             }
         }
@@ -164,7 +164,7 @@ final class ExpectedRevisions {
     /** Returns the version to check for the revision of a key. */
     int version(String path, long revision) {
         IncarnationStripes.Observation seen = context.stripes().observation(path, revision);
-        return seen == null || hopeless.contains(new Expectation(path, revision))
+        return seen == null || unsatisfiable.contains(new Expectation(path, revision))
                 ? IncarnationStripes.NO_VERSION
                 : seen.version();
     }

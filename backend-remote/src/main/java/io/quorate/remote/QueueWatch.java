@@ -32,10 +32,10 @@ import org.jspecify.annotations.Nullable;
 final class QueueWatch extends ServedWatch {
 
     /** The event of one ticket. */
-    private record News(boolean joined, QueueEntry place, long zxid) {}
+    private record TicketEvent(boolean joined, QueueEntry place, long zxid) {}
 
     private final Map<String, QueueEntry> view = new HashMap<>();
-    private final List<News> pending = new ArrayList<>();
+    private final List<TicketEvent> pending = new ArrayList<>();
     private boolean reading;
     private boolean flushing;
     private int generation;
@@ -62,8 +62,9 @@ final class QueueWatch extends ServedWatch {
     }
 
     @Override
-    public boolean owesBefore(long revision) {
-        return isInitialDelivered() && (reading || pending.stream().anyMatch(news -> news.zxid() < revision));
+    public boolean hasUndeliveredBefore(long revision) {
+        return isInitialDelivered()
+                && (reading || pending.stream().anyMatch(ticketEvent -> ticketEvent.zxid() < revision));
     }
 
     @Override
@@ -77,7 +78,7 @@ final class QueueWatch extends ServedWatch {
         }
         announced = Math.max(announced, zxid);
         context.watches().unsettled(this);
-        pending.add(new News(exists, place.get(), zxid));
+        pending.add(new TicketEvent(exists, place.get(), zxid));
         if (!reading && !flushing) {
             // Events that have arrived together with this one are delivered together with it.
             flushing = true;
@@ -90,17 +91,17 @@ final class QueueWatch extends ServedWatch {
         if (done || reading || pending.isEmpty()) {
             return;
         }
-        if (pending.stream().anyMatch(news -> news.zxid() <= lastRevision())) {
+        if (pending.stream().anyMatch(ticketEvent -> ticketEvent.zxid() <= lastRevision())) {
             read(context.renewal().barrier(context.renewal().mark()));
             return;
         }
-        List<News> last = new ArrayList<>();
-        for (News news : new ArrayList<>(pending)) {
-            if (!last.isEmpty() && last.get(0).zxid() != news.zxid()) {
+        List<TicketEvent> last = new ArrayList<>();
+        for (TicketEvent ticketEvent : new ArrayList<>(pending)) {
+            if (!last.isEmpty() && last.get(0).zxid() != ticketEvent.zxid()) {
                 deliver(last);
                 last.clear();
             }
-            last.add(news);
+            last.add(ticketEvent);
         }
         if (done) {
             return;
@@ -113,10 +114,10 @@ final class QueueWatch extends ServedWatch {
         settled();
     }
 
-    private boolean mayBeIncomplete(List<News> commit) {
-        for (News news : commit) {
-            String owner = Tickets.owner(news.place().name());
-            boolean alone = news.joined()
+    private boolean mayBeIncomplete(List<TicketEvent> commit) {
+        for (TicketEvent ticketEvent : commit) {
+            String owner = Tickets.owner(ticketEvent.place().name());
+            boolean alone = ticketEvent.joined()
                     || view.values().stream()
                             .filter(other -> commit.stream()
                                     .noneMatch(left -> left.place().equals(other)))
@@ -128,15 +129,15 @@ final class QueueWatch extends ServedWatch {
         return false;
     }
 
-    private void deliver(List<News> commit) {
+    private void deliver(List<TicketEvent> commit) {
         pending.removeAll(commit);
         List<WatchBatch.Change> changes = new ArrayList<>();
-        for (News news : commit) {
-            String name = news.place().key().name();
-            if (news.joined() && view.putIfAbsent(name, news.place()) == null) {
-                changes.add(new WatchBatch.Change.Joined(news.place()));
-            } else if (!news.joined() && view.remove(name) != null) {
-                changes.add(new WatchBatch.Change.Left(news.place()));
+        for (TicketEvent ticketEvent : commit) {
+            String name = ticketEvent.place().key().name();
+            if (ticketEvent.joined() && view.putIfAbsent(name, ticketEvent.place()) == null) {
+                changes.add(new WatchBatch.Change.Joined(ticketEvent.place()));
+            } else if (!ticketEvent.joined() && view.remove(name) != null) {
+                changes.add(new WatchBatch.Change.Left(ticketEvent.place()));
             }
         }
         deliver(commit.get(0).zxid(), changes);

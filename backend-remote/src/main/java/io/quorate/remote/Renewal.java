@@ -212,7 +212,7 @@ final class Renewal {
     private final class Write extends PendingOperation {
 
         private final Barrier barrier;
-        private boolean handedOver;
+        private boolean submitted;
         private long epoch;
         private long sentAt;
 
@@ -222,13 +222,13 @@ final class Renewal {
 
         @Override
         void send() {
-            if (handedOver) {
+            if (submitted) {
                 if (epoch != dispatcher.epoch()) {
                     dispatcher.done(this);
                 }
                 return;
             }
-            handedOver = true;
+            submitted = true;
             epoch = dispatcher.epoch();
             inFlight++;
             sentAt = ticker.nanos();
@@ -268,7 +268,7 @@ final class Renewal {
 
         @Override
         void throttled() {
-            handedOver = false;
+            submitted = false;
             inFlight--;
         }
 

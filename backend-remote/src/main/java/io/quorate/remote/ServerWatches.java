@@ -68,7 +68,7 @@ final class ServerWatches implements Watcher {
         }
 
         /** Returns whether an event with a smaller revision has not been delivered yet. */
-        default boolean owesBefore(long revision) {
+        default boolean hasUndeliveredBefore(long revision) {
             return false;
         }
     }
@@ -111,7 +111,7 @@ final class ServerWatches implements Watcher {
     private final Map<Target, List<Held>> unsettled = new LinkedHashMap<>();
 
     /** The unsettled targets that have delivered their first batch and may have to deliver another one. */
-    private final Set<Target> owing = new LinkedHashSet<>();
+    private final Set<Target> undelivered = new LinkedHashSet<>();
 
     ServerWatches(SessionEventLoop eventLoop, Dispatcher dispatcher, Requests requests) {
         this.eventLoop = eventLoop;
@@ -254,13 +254,13 @@ final class ServerWatches implements Watcher {
     void unsettled(Target target) {
         unsettled.computeIfAbsent(target, ignored -> new ArrayList<>());
         if (target.isInitialDelivered()) {
-            owing.add(target);
+            undelivered.add(target);
         }
     }
 
     /** Records that a target has delivered all changes, and runs the completions that waited for it. */
     void settled(Target target) {
-        owing.remove(target);
+        undelivered.remove(target);
         List<Held> waiting = unsettled.remove(target);
         if (waiting != null) {
             waiting.forEach(Held::oneLess);
@@ -283,8 +283,8 @@ final class ServerWatches implements Watcher {
      */
     void afterCommit(Collection<String> paths, long revision, Runnable completion) {
         Set<Target> due = unsettledAt(paths);
-        for (Target target : owing) {
-            if (target.owesBefore(revision)) {
+        for (Target target : undelivered) {
+            if (target.hasUndeliveredBefore(revision)) {
                 due.add(target);
             }
         }

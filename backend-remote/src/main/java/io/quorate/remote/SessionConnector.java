@@ -160,7 +160,7 @@ final class SessionConnector implements Watcher {
     private void prepare() {
         ZooKeeper zooKeeper = connection().zooKeeper();
         SessionId id = new SessionId(zooKeeper.getSessionId());
-        eventLoop.rename("quorate-event loop-" + id);
+        eventLoop.rename("quorate-event-loop-" + id);
         Duration granted = Duration.ofMillis(zooKeeper.getSessionTimeout());
         PathMapping paths = new PathMapping(config.namespace(), options.namespace());
         List<ACL> acl = config.acl();

@@ -35,7 +35,7 @@ final class SessionEventLoop implements EventLoop {
     }
 
     private Thread newThread(Runnable task) {
-        Thread created = new Thread(task, "quorate-event loop");
+        Thread created = new Thread(task, "quorate-event-loop");
         created.setDaemon(true);
         thread = created;
         return created;

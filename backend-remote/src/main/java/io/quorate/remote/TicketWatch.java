@@ -48,7 +48,7 @@ final class TicketWatch extends ServedWatch {
     }
 
     @Override
-    public boolean owesBefore(long revision) {
+    public boolean hasUndeliveredBefore(long revision) {
         return isInitialDelivered() && reading && lastRevision() < revision;
     }
 

@@ -108,14 +108,14 @@ final class MixedFixture extends ZooKeeperFixture {
 
     @Override
     public void cut(Session session) {
-        if (!interfere(session, message -> Interference.Fate.BREAKS_CONNECTION)) {
+        if (!interfere(session, message -> Interference.Delivery.BREAKS_CONNECTION)) {
             super.cut(session);
         }
     }
 
     @Override
     public void hang(Session session) {
-        if (!interfere(session, message -> Interference.Fate.IS_LOST)) {
+        if (!interfere(session, message -> Interference.Delivery.IS_LOST)) {
             super.hang(session);
         }
     }

@@ -60,7 +60,7 @@ class ZooKeeperFixture implements BackendFixture {
 
     /** The threads of embedded ensembles, which may serve other tests too. */
     private static final List<String> OF_ENSEMBLES =
-            List.of("quorate-ensemble", "quorate-event loops", "quorate-zookeeper-port");
+            List.of("quorate-ensemble", "quorate-event-loops", "quorate-zookeeper-port");
 
     private static final AtomicInteger FIXTURES = new AtomicInteger();
 

@@ -62,12 +62,12 @@ final class Examination implements Closeable {
         return Objects.requireNonNull(meta, "an empty directory has no meta value");
     }
 
-    /** Refuses files that {@link MemberStorage#condemn} has marked as unusable, although each of them is intact. */
-    void checkNotCondemned() throws IOException {
-        if (names.contains(Names.CONDEMNED)) {
-            ByteBuffer reason = disk.read(Names.CONDEMNED, MAX_REASON);
+    /** Refuses files that {@link MemberStorage#invalidate} has marked as unusable, although each of them is intact. */
+    void checkNotInvalidated() throws IOException {
+        if (names.contains(Names.INVALIDATED)) {
+            ByteBuffer reason = disk.read(Names.INVALIDATED, MAX_REASON);
             String text = StandardCharsets.UTF_8.decode(reason.flip()).toString();
-            throw new CorruptStorageException(Names.CONDEMNED, 0, 0, text);
+            throw new CorruptStorageException(Names.INVALIDATED, 0, 0, text);
         }
     }
 

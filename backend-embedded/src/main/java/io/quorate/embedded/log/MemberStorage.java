@@ -117,9 +117,9 @@ public final class MemberStorage implements Closeable {
      * Marks the files as unusable, because they lead to a wrong state although each of them is intact. The next start
      * sets them aside like damaged ones. The reason is for the operator.
      */
-    public void condemn(String reason) {
-        failStop.run("condemning " + disk.location(), () -> {
-            disk.replace(Names.CONDEMNED, ByteBuffer.wrap(reason.getBytes(StandardCharsets.UTF_8)));
+    public void invalidate(String reason) {
+        failStop.run("invalidating " + disk.location(), () -> {
+            disk.replace(Names.INVALIDATED, ByteBuffer.wrap(reason.getBytes(StandardCharsets.UTF_8)));
             disk.forceDirectory();
         });
     }
@@ -143,8 +143,8 @@ public final class MemberStorage implements Closeable {
 
     /** Returns whether this member counts in quorums. It does not while its files may lack acknowledged records. */
     public boolean mayVote() {
-        VotingStatus standing = meta().standing();
-        return standing == VotingStatus.VOTER || (standing == VotingStatus.SALVAGED && config.singleMember());
+        VotingStatus votingStatus = meta().votingStatus();
+        return votingStatus == VotingStatus.VOTER || (votingStatus == VotingStatus.SALVAGED && config.singleMember());
     }
 
     // ---- meta
@@ -184,7 +184,7 @@ public final class MemberStorage implements Closeable {
 
     /** Durably notes that this member has all data again and may vote. */
     public void markResynchronized() {
-        write(meta().withStanding(VotingStatus.VOTER));
+        write(meta().withVotingStatus(VotingStatus.VOTER));
     }
 
     /** Durably notes the current member list. */
@@ -332,7 +332,8 @@ public final class MemberStorage implements Closeable {
         SnapshotInfo snapshot = writer.snapshot();
         checkNotBelowSnapshot(snapshot.lastIndex());
         readBack(writer);
-        write(meta().withLog(meta().mark(), new UnfinishedChange(UnfinishedChange.Kind.INSTALLATION, snapshot.lastIndex())));
+        write(meta().withLog(
+                        meta().mark(), new UnfinishedChange(UnfinishedChange.Kind.INSTALLATION, snapshot.lastIndex())));
         failStop.run("installing " + writer.fileName, () -> {
             snapshots.put(writer);
             snapshots.noteVerified(snapshot);

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param sequence the number of this value. The slot with the larger one is newer.
  * @param boots the number of starts in this incarnation
  * @param bootstrapped whether this member has taken part in the first start of its cluster
- * @param standing whether the files allow the member to vote
+ * @param votingStatus whether the files allow the member to vote
  * @param mark an index up to which the log was durable when this was written
  * @param unfinished a change of several files that recovery must complete
  * @param format the format of all files of the member. It is the version of the meta slots, so that an earlier release
@@ -25,7 +25,7 @@ public record Meta(
         ListId memberList,
         Accepted accepted,
         boolean bootstrapped,
-        VotingStatus standing,
+        VotingStatus votingStatus,
         long mark,
         UnfinishedChange unfinished,
         int format) {
@@ -33,7 +33,8 @@ public record Meta(
     private static final long MAGIC = 0x515241544D455441L; // "QRATMETA"
 
     /** The position in each list is the code on disk. Never change it. */
-    private static final List<VotingStatus> STANDINGS = List.of(VotingStatus.VOTER, VotingStatus.AMNESIAC, VotingStatus.SALVAGED);
+    private static final List<VotingStatus> STATUSES =
+            List.of(VotingStatus.VOTER, VotingStatus.AMNESIAC, VotingStatus.SALVAGED);
 
     private static final List<UnfinishedChange.Kind> CHANGES =
             List.of(UnfinishedChange.Kind.NONE, UnfinishedChange.Kind.TRUNCATION, UnfinishedChange.Kind.INSTALLATION);
@@ -49,10 +50,20 @@ public record Meta(
     /** The version of a member list, 0 if there is none yet, and its hash. */
     public record ListId(long version, long hash) {}
 
-    static Meta first(Identity identity, VotingStatus standing) {
+    static Meta first(Identity identity, VotingStatus votingStatus) {
         ListId none = new ListId(0, 0);
         Accepted nothing = new Accepted(0, 0, 0);
-        return new Meta(0, identity, 0, none, nothing, false, standing, 0, UnfinishedChange.NOTHING, ZabConfig.OLDEST_FORMAT);
+        return new Meta(
+                0,
+                identity,
+                0,
+                none,
+                nothing,
+                false,
+                votingStatus,
+                0,
+                UnfinishedChange.NOTHING,
+                ZabConfig.OLDEST_FORMAT);
     }
 
     /** Returns the first value for a new disk of this member, which keeps its promises. */
@@ -69,37 +80,49 @@ public record Meta(
     /** Returns the same facts with the next number. */
     Meta next() {
         return new Meta(
-                sequence + 1, identity, boots, memberList, accepted, bootstrapped, standing, mark, unfinished, format);
+                sequence + 1,
+                identity,
+                boots,
+                memberList,
+                accepted,
+                bootstrapped,
+                votingStatus,
+                mark,
+                unfinished,
+                format);
     }
 
     Meta withBoots(long value) {
         return new Meta(
-                sequence, identity, value, memberList, accepted, bootstrapped, standing, mark, unfinished, format);
+                sequence, identity, value, memberList, accepted, bootstrapped, votingStatus, mark, unfinished, format);
     }
 
     Meta withMemberList(ListId value) {
-        return new Meta(sequence, identity, boots, value, accepted, bootstrapped, standing, mark, unfinished, format);
+        return new Meta(
+                sequence, identity, boots, value, accepted, bootstrapped, votingStatus, mark, unfinished, format);
     }
 
     Meta withAccepted(Accepted value) {
-        return new Meta(sequence, identity, boots, memberList, value, bootstrapped, standing, mark, unfinished, format);
+        return new Meta(
+                sequence, identity, boots, memberList, value, bootstrapped, votingStatus, mark, unfinished, format);
     }
 
     Meta withBootstrapped() {
-        return new Meta(sequence, identity, boots, memberList, accepted, true, standing, mark, unfinished, format);
+        return new Meta(sequence, identity, boots, memberList, accepted, true, votingStatus, mark, unfinished, format);
     }
 
-    Meta withStanding(VotingStatus value) {
+    Meta withVotingStatus(VotingStatus value) {
         return new Meta(sequence, identity, boots, memberList, accepted, bootstrapped, value, mark, unfinished, format);
     }
 
     Meta withFormat(int value) {
         return new Meta(
-                sequence, identity, boots, memberList, accepted, bootstrapped, standing, mark, unfinished, value);
+                sequence, identity, boots, memberList, accepted, bootstrapped, votingStatus, mark, unfinished, value);
     }
 
     Meta withLog(long index, UnfinishedChange change) {
-        return new Meta(sequence, identity, boots, memberList, accepted, bootstrapped, standing, index, change, format);
+        return new Meta(
+                sequence, identity, boots, memberList, accepted, bootstrapped, votingStatus, index, change, format);
     }
 
     /** Returns a value for a complete log that ends at a point. A member has accepted the epochs of all its records. */
@@ -115,7 +138,7 @@ public record Meta(
         out.putLong(boots).putLong(memberList.version()).putLong(memberList.hash());
         out.putLong(accepted.epoch()).put((byte) (accepted.leader() == 0 ? 0 : 1));
         out.putLong(accepted.leader()).putLong(accepted.incarnation());
-        out.put((byte) (bootstrapped ? 1 : 0)).put((byte) STANDINGS.indexOf(standing));
+        out.put((byte) (bootstrapped ? 1 : 0)).put((byte) STATUSES.indexOf(votingStatus));
         out.putLong(mark).put((byte) CHANGES.indexOf(unfinished.kind())).putLong(unfinished.index());
         return Sectors.seal(out);
     }
@@ -134,15 +157,15 @@ public record Meta(
         in.get(); // Says whether the leader is known. If not, its id is 0.
         Accepted accepted = new Accepted(acceptedEpoch, (int) in.getLong(), in.getLong());
         boolean bootstrapped = in.get() == 1;
-        int standingCode = in.get();
+        int statusCode = in.get();
         long mark = in.getLong();
         int changeCode = in.get();
-        if (standingCode < 0 || standingCode >= STANDINGS.size() || changeCode < 0 || changeCode >= CHANGES.size()) {
+        if (statusCode < 0 || statusCode >= STATUSES.size() || changeCode < 0 || changeCode >= CHANGES.size()) {
             return null;
         }
-        VotingStatus standing = STANDINGS.get(standingCode);
+        VotingStatus votingStatus = STATUSES.get(statusCode);
         UnfinishedChange unfinished = new UnfinishedChange(CHANGES.get(changeCode), in.getLong());
         return new Meta(
-                sequence, identity, boots, memberList, accepted, bootstrapped, standing, mark, unfinished, format);
+                sequence, identity, boots, memberList, accepted, bootstrapped, votingStatus, mark, unfinished, format);
     }
 }

@@ -19,7 +19,7 @@ final class Names {
     static final String ASIDE = "aside-";
 
     /** Marks files as unusable although each of them is intact. Contains the reason. */
-    static final String CONDEMNED = "condemned";
+    static final String INVALIDATED = "invalidated";
 
     static final String MOVING_ASIDE = "replacement-moving-aside";
     static final String MOVING_IN = "replacement-moving-in";
@@ -53,7 +53,7 @@ final class Names {
                 || isSnapshot(name)
                 || name.equals(META_A)
                 || name.equals(META_B)
-                || name.equals(CONDEMNED);
+                || name.equals(INVALIDATED);
     }
 
     /** Returns whether this file proves that a member has used the directory. */

@@ -32,7 +32,7 @@ final class Recovery {
     /** Opens the directory. Changes nothing if the {@link Examination} throws an exception. */
     MemberStorage recover(Closeable lock, @Nullable CorruptStorageException quarantined) throws IOException {
         try {
-            found.checkNotCondemned();
+            found.checkNotInvalidated();
             found.readMeta();
             if (!found.isEmpty()) {
                 found.checkIdentity(config);
@@ -66,7 +66,9 @@ final class Recovery {
         long oldIncarnation = old == null ? 0 : old.identity().incarnation();
         Identity identity = newIdentity(config, oldIncarnation);
         replacement.stageMeta(
-                old == null ? Meta.first(identity, VotingStatus.AMNESIAC) : old.onNewDisk(identity, VotingStatus.AMNESIAC));
+                old == null
+                        ? Meta.first(identity, VotingStatus.AMNESIAC)
+                        : old.onNewDisk(identity, VotingStatus.AMNESIAC));
         replacement.replace(oldIncarnation);
     }
 
@@ -95,8 +97,8 @@ final class Recovery {
             throw new DataDirLostException(disk.location(), config.nodeId());
         }
         deleteLeftovers();
-        VotingStatus standing = config.bootstrap() ? VotingStatus.VOTER : VotingStatus.AMNESIAC;
-        MetaStore created = new MetaStore(disk, Meta.first(newIdentity(config, 0), standing));
+        VotingStatus votingStatus = config.bootstrap() ? VotingStatus.VOTER : VotingStatus.AMNESIAC;
+        MetaStore created = new MetaStore(disk, Meta.first(newIdentity(config, 0), votingStatus));
         created.write(created.current());
         return created;
     }

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 final class DigestAudit {
 
     static final int INTERVAL = 1_000;
-    static final int PATIENCE_TICKS = 20;
+    static final int TIMEOUT_TICKS = 20;
     private static final int REMEMBERED = 16;
 
     /** The digests at one index. */
@@ -54,7 +54,7 @@ final class DigestAudit {
         tally.digests.put(member, digest);
         for (long candidate : tally.digests.values()) {
             if (isOfQuorum(tally, candidate)) {
-                judge(index, tally, candidate, true);
+                reportDivergence(index, tally, candidate, true);
                 return;
             }
         }
@@ -70,7 +70,7 @@ final class DigestAudit {
     }
 
     /** Names those that differ, once. */
-    private void judge(long index, Tally tally, long expected, boolean certain) {
+    private void reportDivergence(long index, Tally tally, long expected, boolean certain) {
         for (Map.Entry<Integer, Long> entry : new TreeMap<>(tally.digests).entrySet()) {
             if (entry.getValue() != expected) {
                 tally.digests.remove(entry.getKey());
@@ -83,8 +83,8 @@ final class DigestAudit {
         for (Map.Entry<Long, Tally> entry : new TreeMap<>(tallies).entrySet()) {
             Tally tally = entry.getValue();
             Long own = tally.digests.get(self);
-            if (own != null && ++tally.ticks == PATIENCE_TICKS && !isOfQuorum(tally, own)) {
-                judge(entry.getKey(), tally, own, false);
+            if (own != null && ++tally.ticks == TIMEOUT_TICKS && !isOfQuorum(tally, own)) {
+                reportDivergence(entry.getKey(), tally, own, false);
             }
         }
     }

@@ -41,7 +41,7 @@ final class DiskGuard {
     private static final Logger log = EscapingLogger.of(DiskGuard.class);
 
     /** How long a word holds. */
-    private static final int WORD_TICKS = 5;
+    private static final int NOTICE_TICKS = 5;
 
     /**
      * The records that the storage is to append and that are not durable yet. They take memory, which a slow disk would
@@ -143,18 +143,18 @@ final class DiskGuard {
 
     /** Takes the leader's word that the ensemble has no room. */
     void ensembleIsFull() {
-        refusalTicks = WORD_TICKS;
+        refusalTicks = NOTICE_TICKS;
     }
 
     /** As a follower, reports to the leader how much room this member has. */
     void reportRoom() {
         boolean low = store.health().spaceLow();
-        member.serving().tellLeader(new PeerMessage.Room(low, member.heap.own));
+        member.serving().sendToLeader(new PeerMessage.Room(low, member.heap.own));
     }
 
     void followerReports(int id, PeerMessage.Room room) {
         if (room.diskLow()) {
-            lowFollowers.put(id, WORD_TICKS);
+            lowFollowers.put(id, NOTICE_TICKS);
         }
         member.heap.followerReports(id, room.stateBytes());
     }
@@ -174,7 +174,7 @@ final class DiskGuard {
 
     void tick() {
         refusalTicks = Math.max(0, refusalTicks - 1);
-        compactingTicks = member.snapshots.isUnderWay() ? 2 * WORD_TICKS : Math.max(0, compactingTicks - 1);
+        compactingTicks = member.snapshots.isUnderWay() ? 2 * NOTICE_TICKS : Math.max(0, compactingTicks - 1);
         lowFollowers.replaceAll((id, ticks) -> ticks - 1);
         lowFollowers.values().removeIf(ticks -> ticks <= 0);
         StoreHealth health = store.health();
@@ -195,7 +195,7 @@ final class DiskGuard {
     private void stepBack(String reason) {
         if (member.isServing()) {
             member.leave(reason);
-        } else if (member.life() == Lifecycle.RUNNING && member.role() == RoleName.LEADING && member.size() > 1) {
+        } else if (member.lifecycle() == Lifecycle.RUNNING && member.role() == RoleName.LEADING && member.size() > 1) {
             // Its followers would wait in vain for the records that they lack.
             log.warn("member {} was elected, but does not lead: {}", member.id(), reason);
             member.add(new Event.HandOver());
@@ -224,12 +224,12 @@ final class DiskGuard {
         boolean othersSuffice = member.peer().isFollowedWithout(withoutRoom);
         if (low || !othersSuffice) {
             ensembleIsFull();
-            member.serving().tellAll(new PeerMessage.StorageFull());
+            member.serving().sendToAll(new PeerMessage.StorageFull());
         }
         if (othersSuffice) {
-            lowFollowers.keySet().forEach(id -> member.serving().tell(id, new PeerMessage.StandAside()));
+            lowFollowers.keySet().forEach(id -> member.serving().sendTo(id, new PeerMessage.StandAside()));
             // By then every follower has said whether it has room.
-            if (lowTicks > WORD_TICKS) {
+            if (lowTicks > NOTICE_TICKS) {
                 member.add(new Event.HandOver(withoutRoom));
             }
         }

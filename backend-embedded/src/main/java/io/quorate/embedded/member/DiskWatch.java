@@ -32,11 +32,11 @@ final class DiskWatch {
     private volatile long lastSlow;
     private volatile FreeSpace space = StoreHealth.GOOD.space();
     private volatile boolean full;
-    private volatile DiskMetrics figures = DiskMetrics.NONE;
+    private volatile DiskMetrics metrics = DiskMetrics.NONE;
 
     // Confined to the storage's thread.
     private long lastMeasured;
-    private long lastTold;
+    private long lastReported;
 
     DiskWatch(int member, long limitNanos, LongSupplier nanoTime) {
         this.member = member;
@@ -45,7 +45,7 @@ final class DiskWatch {
         long now = nanoTime.getAsLong();
         this.lastMeasured = now - MEASURE_NANOS;
         this.lastSlow = now - REMEMBER_NANOS;
-        this.lastTold = lastSlow;
+        this.lastReported = lastSlow;
     }
 
     // ---- on the storage's thread
@@ -56,7 +56,7 @@ final class DiskWatch {
         busy = true;
     }
 
-    void goOn() {
+    void beginIfIdle() {
         if (!busy) {
             begin();
         }
@@ -83,16 +83,16 @@ final class DiskWatch {
         }
         long now = nanoTime.getAsLong();
         long took = now - busySince;
-        figures = figures.with(took, took > limitNanos);
+        metrics = metrics.with(took, took > limitNanos);
         if (took > limitNanos) {
             lastSlow = now;
-            tell(now, took);
+            report(now, took);
         }
     }
 
-    private void tell(long now, long took) {
-        if (now - lastTold > REMEMBER_NANOS) {
-            lastTold = now;
+    private void report(long now, long took) {
+        if (now - lastReported > REMEMBER_NANOS) {
+            lastReported = now;
             log.warn(
                     "the disk of member {} took {} ms to make records durable; more than {} ms is slow, more than {} ms"
                             + " costs a leader its seat",
@@ -112,7 +112,7 @@ final class DiskWatch {
         lastMeasured = now;
         FreeSpace before = space;
         space = storage.measureSpace();
-        figures = storage.fileSizes().map(figures::with).orElse(figures);
+        metrics = storage.fileSizes().map(metrics::with).orElse(metrics);
         if (space.isLow() && !before.isLow()) {
             log.warn(
                     "member {} has little disk space left: writes are refused unless enough other members have more: {}",
@@ -134,6 +134,6 @@ final class DiskWatch {
         long now = nanoTime.getAsLong();
         boolean stalled = under && now - since > STALL_FACTOR * limitNanos;
         boolean slow = stalled || now - lastSlow < REMEMBER_NANOS;
-        return new StoreHealth(space, full, stalled, slow, Optional.of(figures));
+        return new StoreHealth(space, full, stalled, slow, Optional.of(metrics));
     }
 }

@@ -4,10 +4,10 @@ import io.quorate.embedded.log.EnsembleMismatchException;
 import io.quorate.embedded.log.MemberStorage;
 import io.quorate.embedded.log.Meta;
 import io.quorate.embedded.log.RecoveryReport;
-import io.quorate.embedded.log.SnapshotInfo;
 import io.quorate.embedded.log.SnapshotFileReader;
-import io.quorate.embedded.log.VotingStatus;
+import io.quorate.embedded.log.SnapshotInfo;
 import io.quorate.embedded.log.StorageConfig;
+import io.quorate.embedded.log.VotingStatus;
 import io.quorate.embedded.tree.SnapshotLoader;
 import io.quorate.embedded.tree.StateMachine;
 import io.quorate.embedded.zab.LogPoint;
@@ -84,7 +84,7 @@ class DurableRecovery {
                     + ". Check its disk; the files are kept under names that begin with aside-, delete them when you"
                     + " have seen enough");
         }
-        if (storage.meta().standing() == VotingStatus.SALVAGED && storage.mayVote()) {
+        if (storage.meta().votingStatus() == VotingStatus.SALVAGED && storage.mayVote()) {
             return Optional.of("member " + member
                     + " runs with salvaged files, which may lack acknowledged writes: check what your"
                     + " application keeps");

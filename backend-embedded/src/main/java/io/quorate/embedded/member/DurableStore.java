@@ -5,8 +5,8 @@ import static io.quorate.internal.Printable.printable;
 import io.quorate.embedded.log.DiskFullException;
 import io.quorate.embedded.log.FreeSpace;
 import io.quorate.embedded.log.MemberStorage;
-import io.quorate.embedded.log.SnapshotInfo;
 import io.quorate.embedded.log.SnapshotFileWriter;
+import io.quorate.embedded.log.SnapshotInfo;
 import io.quorate.embedded.log.StorageFullException;
 import io.quorate.embedded.log.TransactionLog;
 import io.quorate.embedded.zab.EpochPromise;
@@ -89,7 +89,7 @@ final class DurableStore implements MemberStore {
         default void offered() {}
 
         /** Called on the storage's thread before it reports durable records; {@code idle} if no other task waits. */
-        default void telling(boolean idle) {}
+        default void beforeReporting(boolean idle) {}
 
         /** Starts work that may run at the same time as the storage's thread, which calls this. */
         void beside(Runnable work);
@@ -120,7 +120,7 @@ final class DurableStore implements MemberStore {
     private @Nullable SnapshotInfo discarded;
 
     /** The failure that the member has not heard of yet. */
-    private @Nullable Throwable untold;
+    private @Nullable Throwable unreported;
 
     private boolean closed;
 
@@ -245,8 +245,8 @@ final class DurableStore implements MemberStore {
     }
 
     @Override
-    public void condemn(String reason) {
-        offer(() -> storage().condemn(reason));
+    public void invalidate(String reason) {
+        offer(() -> storage().invalidate(reason));
     }
 
     @Override
@@ -273,7 +273,8 @@ final class DurableStore implements MemberStore {
     /**
      * Lets another thread write a part. {@code then} runs on the storage's thread, unless the snapshot is abandoned.
      */
-    private void writeBeside(SnapshotInfo snapshot, List<byte[]> part, boolean isLast, Consumer<SnapshotFileWriter> then)
+    private void writeBeside(
+            SnapshotInfo snapshot, List<byte[]> part, boolean isLast, Consumer<SnapshotFileWriter> then)
             throws IOException {
         if (snapshot.equals(discarded)) {
             reportAbandoned();
@@ -290,7 +291,8 @@ final class DurableStore implements MemberStore {
     }
 
     /** Runs beside the storage's thread. */
-    private void write(SnapshotFileWriter writer, List<byte[]> part, boolean isLast, Consumer<SnapshotFileWriter> then) {
+    private void write(
+            SnapshotFileWriter writer, List<byte[]> part, boolean isLast, Consumer<SnapshotFileWriter> then) {
         try {
             for (byte[] chunk : part) {
                 if (closing) {
@@ -401,7 +403,7 @@ final class DurableStore implements MemberStore {
         if (closed) {
             return;
         }
-        tell();
+        reportFailure();
         try {
             if (storage != null && !failed && watch.measureSpace(storage)) {
                 retention.review(storage, outline, listener()::completed);
@@ -436,17 +438,17 @@ final class DurableStore implements MemberStore {
 
     private void fail(Throwable cause) {
         failed = true;
-        untold = cause;
+        unreported = cause;
         watch.end();
-        tell();
+        reportFailure();
     }
 
     /** Reports a failure. If there is not even memory for the report, it follows in the next round. */
-    private void tell() {
-        Throwable cause = untold;
+    private void reportFailure() {
+        Throwable cause = unreported;
         if (cause != null) {
             listener().failed(cause);
-            untold = null;
+            unreported = null;
         }
     }
 
@@ -510,7 +512,7 @@ final class DurableStore implements MemberStore {
 
     /** Performs the appends at the head of the taken tasks with one fsync. */
     private void force() throws IOException {
-        watch.goOn();
+        watch.beginIfIdle();
         List<Append> appends = new ArrayList<>();
         for (Task task : taken) {
             if (!(task instanceof Append append)) {
@@ -527,7 +529,7 @@ final class DurableStore implements MemberStore {
             taken.remove();
             outline.appended(append.records());
         }
-        runner.telling(taken.isEmpty() && tasks.isEmpty());
+        runner.beforeReporting(taken.isEmpty() && tasks.isEmpty());
         report(appends);
     }
 

@@ -225,7 +225,7 @@ public final class EnsembleLoop implements Runnable, Driving {
             try {
                 work.tick();
             } catch (Throwable e) {
-                goOnAfter(e);
+                continueAfter(e);
             }
             idle &= runUntilIdle(rounds, untilPromised);
         }
@@ -241,7 +241,7 @@ public final class EnsembleLoop implements Runnable, Driving {
         try {
             hasMore = work.runInBackground();
         } catch (Throwable e) {
-            goOnAfter(e);
+            continueAfter(e);
             hasMore = false;
         }
     }
@@ -250,7 +250,7 @@ public final class EnsembleLoop implements Runnable, Driving {
      * Nothing may end the loop's thread, or keep a caller that helps from its result: all members and sessions depend
      * on it.
      */
-    private void goOnAfter(Throwable failure) {
+    private void continueAfter(Throwable failure) {
         try {
             log.error("{} continues after a failure", thread.getName(), failure);
         } catch (Throwable again) {
@@ -285,7 +285,7 @@ public final class EnsembleLoop implements Runnable, Driving {
             } catch (Throwable e) {
                 // Members catch their own failures, so the sessions' side has a defect. The next tick does the rest,
                 // so that a lasting failure does not keep the thread busy.
-                goOnAfter(e);
+                continueAfter(e);
                 return true;
             }
             worked = true;

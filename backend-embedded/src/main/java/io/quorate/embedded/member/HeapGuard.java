@@ -69,9 +69,9 @@ final class HeapGuard {
         others.put(id, bytes);
         changed();
         if (smallest.bytes() == before) {
-            member.serving().tell(id, smallest);
+            member.serving().sendTo(id, smallest);
         } else {
-            member.serving().tellAll(smallest);
+            member.serving().sendToAll(smallest);
         }
     }
 
@@ -80,15 +80,15 @@ final class HeapGuard {
         if (others.keySet().retainAll(ids)) {
             changed();
             if (member.takesWrites()) {
-                member.serving().tellAll(smallest);
+                member.serving().sendToAll(smallest);
             }
         }
     }
 
-    void leaderReports(PeerMessage.StateRoom told) {
+    void leaderReports(PeerMessage.StateRoom reported) {
         others.clear();
-        if (told.member() != member.id()) {
-            others.put(told.member(), told.bytes());
+        if (reported.member() != member.id()) {
+            others.put(reported.member(), reported.bytes());
         }
         changed();
     }

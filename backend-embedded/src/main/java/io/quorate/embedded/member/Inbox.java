@@ -28,7 +28,7 @@ final class Inbox implements MemberStore.Listener {
         boolean worked = false;
         for (Runnable next = tasks.poll(); next != null; next = tasks.poll()) {
             worked = true;
-            if (member.life() != Lifecycle.HALTED || next == release) {
+            if (member.lifecycle() != Lifecycle.HALTED || next == release) {
                 next.run();
             }
         }

@@ -9,8 +9,8 @@ import io.quorate.embedded.tree.SessionView;
 import io.quorate.embedded.tree.TreeOp;
 import io.quorate.embedded.tree.Txn;
 import io.quorate.embedded.tree.TxnCodec;
-import io.quorate.embedded.tree.Validator;
 import io.quorate.embedded.tree.ValidationResult;
+import io.quorate.embedded.tree.Validator;
 import io.quorate.embedded.zab.Event;
 import io.quorate.embedded.zab.MemberChange;
 import io.quorate.embedded.zab.ZabConfig;
@@ -43,7 +43,7 @@ final class LeaderProcessor {
     private static final long PORT_SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     /** A leader that did not look for so many ticks cannot tell the silence of a session from its own deafness. */
-    private static final int DEAF_TICKS = 5;
+    private static final int PAUSE_TICKS = 5;
 
     /** A request, and where it came from. The answer to a control names its id, which is 0 for all other requests. */
     private record Incoming(long connection, long controlId, Request request, long weight) {}
@@ -119,7 +119,7 @@ final class LeaderProcessor {
         this.maxBatchBytes = member.settings.heap().batchBytes();
         this.audit = new DigestAudit(member.id(), () -> member.members().voters(), this::onDifference);
         this.markedNanos = monotonicNanos.getAsLong();
-        this.expiry = new SessionExpiry(DEAF_TICKS * member.settings.tickNanos(), markedNanos);
+        this.expiry = new SessionExpiry(PAUSE_TICKS * member.settings.tickNanos(), markedNanos);
     }
 
     boolean takesWrites() {
@@ -253,12 +253,12 @@ final class LeaderProcessor {
     boolean run() {
         noteHeard();
         // Before it has applied what it found in the log, it does not know which sessions there are.
-        Validator judge = validator();
-        if (judge == null) {
+        Validator current = validator();
+        if (current == null) {
             return false;
         }
         boolean worked = beginRound();
-        return changeMembers() || propose(judge) || worked;
+        return changeMembers() || propose(current) || worked;
     }
 
     // ---- members
@@ -269,14 +269,18 @@ final class LeaderProcessor {
             return false;
         }
         MemberChange change = changes.element().message().change();
-        int asker = serving.memberAt(changes.element().connection());
+        int requester = serving.memberAt(changes.element().connection());
         // A removed member can still connect, so that it learns of its removal. It does not follow, though.
-        if (asker == member.id() || member.peer().behind().containsKey(asker)) {
+        if (requester == member.id() || member.peer().behind().containsKey(requester)) {
             if (!change.isBegunIn(member.members())) {
                 member.settings
                         .loggers()
                         .getLogger(Member.class.getName())
-                        .info("member {} leads, and member {} asks it to {}", member.id(), asker, change.describe());
+                        .info(
+                                "member {} leads, and member {} asks it to {}",
+                                member.id(),
+                                requester,
+                                change.describe());
             }
             member.step(new Event.ChangeMembers(0, change));
         }
@@ -340,7 +344,7 @@ final class LeaderProcessor {
         return validator;
     }
 
-    private boolean propose(Validator judge) {
+    private boolean propose(Validator current) {
         if (requests.isEmpty() && portRequests.isEmpty()) {
             return false;
         }
@@ -365,7 +369,7 @@ final class LeaderProcessor {
         int count = 0;
         long bytes = 0;
         long now = wallMillis.getAsLong();
-        judge.limitTo(member.stateLimit());
+        current.limitTo(member.stateLimit());
         codec.use(member.format());
         long portUntil = portRequests.isEmpty() ? 0 : monotonicNanos.getAsLong() + PORT_SLICE_NANOS;
         while (next != 0 && count < MAX_BATCH && bytes < maxBatchBytes) {
@@ -376,8 +380,8 @@ final class LeaderProcessor {
             if (incoming == null) {
                 break;
             }
-            ValidationResult verdict = judge.validate(incoming.request(), next, now);
-            if (verdict instanceof Txn txn) {
+            ValidationResult validation = current.validate(incoming.request(), next, now);
+            if (validation instanceof Txn txn) {
                 byte[] payload = codec.encode(txn);
                 member.peer().propose(payload, txn);
                 last = next;
@@ -387,7 +391,7 @@ final class LeaderProcessor {
                     serving.answer(incoming.connection(), new PeerMessage.ControlProposed(incoming.controlId(), next));
                 }
                 next = member.peer().nextIndex();
-            } else if (verdict instanceof ValidationResult.Answer answer) {
+            } else if (validation instanceof ValidationResult.Answer answer) {
                 answer(incoming, answer);
             } else {
                 // The nodes are in use again. No transaction follows that would let the next reaping begin.
@@ -460,7 +464,7 @@ final class LeaderProcessor {
         if (differing == member.id()) {
             throw new DivergedException(found);
         }
-        serving.tell(differing, found);
+        serving.sendTo(differing, found);
     }
 
     void applied(Txn txn, long index) {

@@ -43,7 +43,7 @@ public final class Member {
     final DiskGuard disk;
     final HeapGuard heap;
 
-    private Lifecycle life = Lifecycle.RECOVERING;
+    private Lifecycle lifecycle = Lifecycle.RECOVERING;
     private @Nullable Throwable failure;
     private Optional<String> damage = Optional.empty();
     private boolean released;
@@ -91,8 +91,8 @@ public final class Member {
     }
 
     /** Returns how far it has come. */
-    public Lifecycle life() {
-        return life;
+    public Lifecycle lifecycle() {
+        return lifecycle;
     }
 
     /** Returns why it halted or could not start. */
@@ -113,7 +113,7 @@ public final class Member {
      * should inspect them, so that this alert lasts as long as the member runs.
      */
     public List<String> alerts() {
-        List<Optional<String>> causes = life == Lifecycle.HALTED
+        List<Optional<String>> causes = lifecycle == Lifecycle.HALTED
                 ? List.of(damage)
                 : List.of(damage, exclusion, lostVote(), disk.alert(), heap.alert(), protocol.receiver.alert());
         return causes.stream().flatMap(Optional::stream).toList();
@@ -129,7 +129,7 @@ public final class Member {
     }
 
     private Optional<String> lostVote() {
-        return voter || exclusion.isPresent() || life == Lifecycle.RECOVERING
+        return voter || exclusion.isPresent() || lifecycle == Lifecycle.RECOVERING
                 ? Optional.empty()
                 : Optional.of("member " + id()
                         + " has lost its data, or is new, and does not vote until a leader has sent it everything: keep"
@@ -137,8 +137,8 @@ public final class Member {
     }
 
     /** Returns how long its disk takes, if it has one. */
-    public Optional<DiskMetrics> diskFigures() {
-        return store.health().figures();
+    public Optional<DiskMetrics> diskMetrics() {
+        return store.health().metrics();
     }
 
     /** Returns whether it counts in quorums, as far as its storage says. */
@@ -158,7 +158,7 @@ public final class Member {
 
     /** Returns whether sessions may attach. */
     public boolean isServing() {
-        return life == Lifecycle.RUNNING && serving.isServing();
+        return lifecycle == Lifecycle.RUNNING && serving.isServing();
     }
 
     /**
@@ -166,7 +166,7 @@ public final class Member {
      * come.
      */
     public boolean mayServe() {
-        return life == Lifecycle.RUNNING
+        return lifecycle == Lifecycle.RUNNING
                 && members.voters().stream()
                                 .filter(voter -> voter == id() || links.to(voter) != Links.NONE)
                                 .count()
@@ -221,7 +221,7 @@ public final class Member {
 
     /** Returns whether it leads and a write would be taken. */
     public boolean takesWrites() {
-        return life == Lifecycle.RUNNING && serving.takesWrites();
+        return lifecycle == Lifecycle.RUNNING && serving.takesWrites();
     }
 
     /** Returns the index of the last transaction that it has applied. */
@@ -299,12 +299,12 @@ public final class Member {
 
     /** Handles what has arrived; returns whether there was anything to do. */
     public boolean runOnce() {
-        if (life.isOver()) {
+        if (lifecycle.isOver()) {
             return !released && inbox.drain();
         }
         try {
             boolean worked = inbox.drain();
-            worked |= life != Lifecycle.CLOSING && links.receive(protocol, serving);
+            worked |= lifecycle != Lifecycle.CLOSING && links.receive(protocol, serving);
             protocol.transfers.proceed();
             worked |= protocol.stepAll();
             if (worked) {
@@ -316,7 +316,7 @@ public final class Member {
                 // A storage in memory has already done what this round asked of it; one on a disk reports later.
                 unused = inbox.drain() && protocol.stepAll();
             }
-            if (life == Lifecycle.STOPPING) {
+            if (lifecycle == Lifecycle.STOPPING) {
                 continueStop();
             }
             return worked;
@@ -349,11 +349,11 @@ public final class Member {
      * there is other work.
      */
     public boolean runInBackground() {
-        if (!protocol.isRunning() || life.isOver() || life == Lifecycle.CLOSING) {
+        if (!protocol.isRunning() || lifecycle.isOver() || lifecycle == Lifecycle.CLOSING) {
             return false;
         }
         try {
-            return snapshots.step(life == Lifecycle.RUNNING);
+            return snapshots.step(lifecycle == Lifecycle.RUNNING);
         } catch (RuntimeException | VirtualMachineError | LinkageError e) {
             fail(e);
             return false;
@@ -362,7 +362,7 @@ public final class Member {
 
     /** Lets time pass. */
     public void tick() {
-        if (!protocol.isRunning() || life.isOver() || life == Lifecycle.CLOSING) {
+        if (!protocol.isRunning() || lifecycle.isOver() || lifecycle == Lifecycle.CLOSING) {
             return;
         }
         try {
@@ -393,7 +393,7 @@ public final class Member {
     // ---- results of the storage
 
     void onRecovered(MemberStore.Recovered recovered) {
-        if (life != Lifecycle.RECOVERING) {
+        if (lifecycle != Lifecycle.RECOVERING) {
             return;
         }
         replica.recovered(recovered);
@@ -403,7 +403,7 @@ public final class Member {
         noteRoster();
         LogPoint snapshot = recovered.state().snapshot();
         snapshots.restartFrom(snapshot);
-        life = Lifecycle.RUNNING;
+        lifecycle = Lifecycle.RUNNING;
         alerts().forEach(what -> log.warn("{}", what));
         log.info(
                 "member {} starts with a log up to {}",
@@ -447,8 +447,8 @@ public final class Member {
 
     void onStoreClosed() {
         released = true;
-        if (life != Lifecycle.HALTED) {
-            life = Lifecycle.STOPPED;
+        if (lifecycle != Lifecycle.HALTED) {
+            lifecycle = Lifecycle.STOPPED;
             log.info("member {} has stopped", id());
         }
         serving.changed();
@@ -493,11 +493,11 @@ public final class Member {
 
     /** Stops in good order: sessions move away, what was proposed is finished, a leader hands over its seat. */
     public void stop() {
-        if (life == Lifecycle.RECOVERING) {
+        if (lifecycle == Lifecycle.RECOVERING) {
             close();
-        } else if (life == Lifecycle.RUNNING) {
+        } else if (lifecycle == Lifecycle.RUNNING) {
             log.info("member {} stops", id());
-            life = Lifecycle.STOPPING;
+            lifecycle = Lifecycle.STOPPING;
             stopTicks = 0;
             handedOver = false;
             serving.drain();
@@ -526,13 +526,13 @@ public final class Member {
 
     /** Stops without a farewell, as if the process had died; what the storage has is finished all the same. */
     public void kill() {
-        if (life == Lifecycle.RECOVERING || life == Lifecycle.RUNNING || life == Lifecycle.STOPPING) {
+        if (lifecycle == Lifecycle.RECOVERING || lifecycle == Lifecycle.RUNNING || lifecycle == Lifecycle.STOPPING) {
             close();
         }
     }
 
     private void close() {
-        life = Lifecycle.CLOSING;
+        lifecycle = Lifecycle.CLOSING;
         release();
         wakeUp.run();
     }
@@ -545,11 +545,11 @@ public final class Member {
     }
 
     private void halt(Throwable cause) {
-        if (!life.isOver()) {
-            life = Lifecycle.HALTED;
+        if (!lifecycle.isOver()) {
+            lifecycle = Lifecycle.HALTED;
             failure = failure == null ? cause : failure;
             if (cause instanceof DivergedException diverged && diverged.certain) {
-                store.condemn(String.valueOf(cause.getMessage()));
+                store.invalidate(String.valueOf(cause.getMessage()));
             }
             release();
         }
@@ -566,6 +566,7 @@ public final class Member {
 
     @Override
     public String toString() {
-        return "member " + id() + " (" + life + ", " + role() + ", epoch " + epoch() + ", applied " + applied() + ")";
+        return "member " + id() + " (" + lifecycle + ", " + role() + ", epoch " + epoch() + ", applied " + applied()
+                + ")";
     }
 }

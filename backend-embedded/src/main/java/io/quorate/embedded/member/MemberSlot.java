@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MemberSlot {
 
-    private static final int LIFE_BITS = 20;
+    private static final int INCARNATION_BITS = 20;
 
     private final int id;
     private final @Nullable EnsembleDirectory directory;
@@ -75,8 +75,8 @@ public final class MemberSlot {
      * their own, is a part of it.
      */
     private static long newDisk(MemberSettings settings) {
-        long life = settings.zab().incarnation() & ((1L << LIFE_BITS) - 1);
-        return (settings.wallMillis().getAsLong() << LIFE_BITS) | life;
+        long incarnation = settings.zab().incarnation() & ((1L << INCARNATION_BITS) - 1);
+        return (settings.wallMillis().getAsLong() << INCARNATION_BITS) | incarnation;
     }
 
     /** Forgets a member that has stopped. */

@@ -135,7 +135,7 @@ public interface MemberStore {
     }
 
     /** Marks the stored data as invalid. The member ignores it at the next start. */
-    default void condemn(String reason) {}
+    default void invalidate(String reason) {}
 
     /** Finishes what was asked for, then releases the storage and tells {@link Listener#closed}. */
     void close();

@@ -26,7 +26,7 @@ import org.slf4j.Logger;
  */
 final class Protocol implements Effects, Transfers.Host {
 
-    private static final int MAX_TOLD = 256;
+    private static final int MAX_LOGGED = 256;
 
     private final Logger log;
     private final Member member;
@@ -37,7 +37,7 @@ final class Protocol implements Effects, Transfers.Host {
     final SnapshotReceiver receiver;
 
     /** Protocol violations that were logged, one entry for each kind. Bounded. */
-    private final Set<String> told = new HashSet<>();
+    private final Set<String> logged = new HashSet<>();
 
     /** The epoch in which this member has led or followed up to now, 0 if there is none. */
     private long established;
@@ -164,7 +164,7 @@ final class Protocol implements Effects, Transfers.Host {
     public void protocolBroken(int other, String reason) {
         // The same mistake is made with other numbers each time that the two have connected again.
         String kind = other + reason.replaceAll("[0-9]+", "");
-        if (told.size() < MAX_TOLD && told.add(kind)) {
+        if (logged.size() < MAX_LOGGED && logged.add(kind)) {
             log.warn(
                     "member {} closes its connection to member {}, which broke the protocol: {}",
                     member.id(),

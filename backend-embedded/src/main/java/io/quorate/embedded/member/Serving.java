@@ -437,18 +437,18 @@ public final class Serving {
     }
 
     /** Sends a message to a member, as the leader. */
-    void tell(int id, PeerMessage message) {
+    void sendTo(int id, PeerMessage message) {
         links.send(links.to(id), message);
     }
 
     /** Sends a message to the leader, as a follower. */
-    void tellLeader(PeerMessage.ToLeader message) {
+    void sendToLeader(PeerMessage.ToLeader message) {
         if (leadership == null) {
             links.send(leaderConnection, message);
         }
     }
 
-    void tellAll(PeerMessage message) {
+    void sendToAll(PeerMessage message) {
         links.sendToAll(message);
     }
 
@@ -538,17 +538,17 @@ public final class Serving {
             if (control != null) {
                 control.onReply(index, txn.result());
             }
-            tellSession(txn, index);
+            notifySession(txn, index);
             runWaiting(index);
         }
         if (leadership != null) {
             leadership.applied(txn, index);
         } else if (index % DigestAudit.INTERVAL == 0) {
-            tellLeader(new PeerMessage.StateDigest(index, member.state().digest()));
+            sendToLeader(new PeerMessage.StateDigest(index, member.state().digest()));
         }
     }
 
-    private void tellSession(Txn txn, long index) {
+    private void notifySession(Txn txn, long index) {
         if (txn instanceof Txn.Write write) {
             Client client = clients.get(write.session());
             if (client != null) {

@@ -37,22 +37,22 @@ final class SessionExpiry {
         }
     }
 
-    private final long deafNanos;
+    private final long pauseNanos;
     private final Map<Long, Heard> sessions = new HashMap<>();
     private final PriorityQueue<Heard> looks = new PriorityQueue<>(Comparator.comparingLong(heard -> heard.lookAt));
     private long lastLook;
 
     /** The time that pauses took beyond what counts as silence. It is subtracted from all other times. */
-    private long deaf;
+    private long pausedNanos;
 
     /**
      * Creates it without sessions.
      *
-     * @param deafNanos a leader that did not look for longer than this was paused, and this much of a pause counts as
+     * @param pauseNanos a leader that did not look for longer than this was paused, and this much of a pause counts as
      *     silence
      */
-    SessionExpiry(long deafNanos, long nowNanos) {
-        this.deafNanos = deafNanos;
+    SessionExpiry(long pauseNanos, long nowNanos) {
+        this.pauseNanos = pauseNanos;
         this.lastLook = nowNanos;
     }
 
@@ -109,10 +109,10 @@ final class SessionExpiry {
     private long listeningTime(long nowNanos) {
         long since = nowNanos - lastLook;
         lastLook = nowNanos;
-        if (since > deafNanos) {
-            deaf += since - deafNanos;
+        if (since > pauseNanos) {
+            pausedNanos += since - pauseNanos;
         }
-        return nowNanos - deaf;
+        return nowNanos - pausedNanos;
     }
 
     private void lookAt(Heard heard, long now, LongConsumer expired) {

@@ -37,7 +37,8 @@ final class SnapshotChunks {
     }
 
     /** Reads the chunks from a position in the content on, until they have {@code maxBytes} or the content ends. */
-    static MemberStore.SnapshotPart readPart(SnapshotFileReader reader, long position, long maxBytes) throws IOException {
+    static MemberStore.SnapshotPart readPart(SnapshotFileReader reader, long position, long maxBytes)
+            throws IOException {
         reader.seek(position);
         List<byte[]> chunks = new ArrayList<>();
         long next = position;

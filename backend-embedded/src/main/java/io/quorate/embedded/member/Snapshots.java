@@ -48,7 +48,7 @@ final class Snapshots {
     private static final int PAUSE_TICKS = 600;
 
     /** How many times faster the pause passes while the disk space is low, which only a snapshot may end. */
-    private static final int LOW_SPACE_HASTE = 10;
+    private static final int LOW_SPACE_SPEEDUP = 10;
 
     /** About how many bytes less a node takes in a snapshot than in the heap. */
     private static final int NODE_OBJECT_BYTES = 150;
@@ -221,7 +221,7 @@ final class Snapshots {
     void tick() {
         space = store.health().space();
         wantedAt = store.snapshotWantedAt();
-        pause = Math.max(0, pause - (space.isLow() ? LOW_SPACE_HASTE : 1));
+        pause = Math.max(0, pause - (space.isLow() ? LOW_SPACE_SPEEDUP : 1));
     }
 
     /** Continues after the store has written a part. */

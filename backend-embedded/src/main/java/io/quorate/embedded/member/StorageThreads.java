@@ -56,7 +56,7 @@ final class StorageThreads implements DurableStore.Runner {
 
     /** Lets this thread run the member after the report, unless more tasks wait. */
     @Override
-    public void telling(boolean idle) {
+    public void beforeReporting(boolean idle) {
         if (idle) {
             driving.promiseHelp();
         }

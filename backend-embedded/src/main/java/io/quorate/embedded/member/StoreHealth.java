@@ -10,9 +10,9 @@ import java.util.Optional;
  * @param full whether an operation waits because it does not fit on the disk
  * @param stalled whether the disk takes so long that this member should not lead
  * @param slow whether a recent operation took longer than it should
- * @param figures how long it takes to make records durable, if it is a disk
+ * @param metrics how long it takes to make records durable, if it is a disk
  */
-public record StoreHealth(FreeSpace space, boolean full, boolean stalled, boolean slow, Optional<DiskMetrics> figures) {
+public record StoreHealth(FreeSpace space, boolean full, boolean stalled, boolean slow, Optional<DiskMetrics> metrics) {
 
     /** The state of a storage without problems. */
     public static final StoreHealth GOOD =

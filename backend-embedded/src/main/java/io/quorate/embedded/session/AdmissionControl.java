@@ -21,12 +21,12 @@ final class AdmissionControl {
     static final int MAX_TICKET_WATCHES_PER_SESSION = 2 * TreeLimits.DEFAULT.ephemerals();
 
     /** A number that is taken from a limited stock and given back. */
-    static final class Stock {
+    static final class Quota {
         private final String what;
         private final long limit;
         final AtomicLong taken = new AtomicLong();
 
-        Stock(String what, long limit) {
+        Quota(String what, long limit) {
             this.what = what;
             this.limit = limit;
         }
@@ -41,32 +41,32 @@ final class AdmissionControl {
             }
         }
 
-        void giveBack(long amount) {
+        void release(long amount) {
             taken.addAndGet(-amount);
         }
     }
 
-    final Stock operations = new Stock("operations of all sessions of a process may be in flight", MAX_OPERATIONS);
-    final Stock sessions = new Stock("sessions of a process may be open, or being opened", MAX_SESSIONS);
-    final Stock bytes;
-    final Stock watches;
+    final Quota operations = new Quota("operations of all sessions of a process may be in flight", MAX_OPERATIONS);
+    final Quota sessions = new Quota("sessions of a process may be open, or being opened", MAX_SESSIONS);
+    final Quota bytes;
+    final Quota watches;
 
     /** Creates it with nothing taken. {@code heap} bounds the bytes in flight and the watches of all sessions. */
     AdmissionControl(HeapBudget heap) {
-        this.bytes = new Stock("bytes of all sessions of a process may be in flight", heap.queueBytes());
+        this.bytes = new Quota("bytes of all sessions of a process may be in flight", heap.queueBytes());
         this.watches =
-                new Stock("watches of all sessions of a process may be open", Math.min(MAX_WATCHES, heap.watches()));
+                new Quota("watches of all sessions of a process may be open", Math.min(MAX_WATCHES, heap.watches()));
     }
 
     /** The part of one session. */
     final class Share {
-        private final Stock ownOperations =
-                new Stock("operations of a session may be in flight", MAX_OPERATIONS_PER_SESSION);
-        private final Stock ownWatches = new Stock("watches of a session may be open", MAX_WATCHES_PER_SESSION);
+        private final Quota ownOperations =
+                new Quota("operations of a session may be in flight", MAX_OPERATIONS_PER_SESSION);
+        private final Quota ownWatches = new Quota("watches of a session may be open", MAX_WATCHES_PER_SESSION);
 
         /** The watches on the session's own tickets. The limits of the state bound their number in the process. */
-        final Stock ticketWatches =
-                new Stock("watches of a session on its own tickets may be open", MAX_TICKET_WATCHES_PER_SESSION);
+        final Quota ticketWatches =
+                new Quota("watches of a session on its own tickets may be open", MAX_TICKET_WATCHES_PER_SESSION);
 
         /**
          * Admits an operation.
@@ -91,9 +91,9 @@ final class AdmissionControl {
 
         /** Operations that were admitted are over. */
         void release(int count, long theirBytes) {
-            ownOperations.giveBack(count);
-            operations.giveBack(count);
-            bytes.giveBack(theirBytes);
+            ownOperations.release(count);
+            operations.release(count);
+            bytes.release(theirBytes);
         }
 
         void admitWatch() {
@@ -101,18 +101,18 @@ final class AdmissionControl {
         }
 
         void releaseWatch() {
-            ownWatches.giveBack(1);
-            watches.giveBack(1);
+            ownWatches.release(1);
+            watches.release(1);
         }
     }
 
     /** Takes one from each of two stocks, or nothing. */
-    private static void takeBoth(Stock own, Stock shared) {
+    private static void takeBoth(Quota own, Quota shared) {
         own.take(1);
         try {
             shared.take(1);
         } catch (BackendUnavailableException e) {
-            own.giveBack(1);
+            own.release(1);
             throw e;
         }
     }

@@ -45,7 +45,7 @@ final class ClientWatch implements Watch {
 
     private void release() {
         if (isOnOwnTicket) {
-            session.share.ticketWatches.giveBack(1);
+            session.share.ticketWatches.release(1);
         } else {
             session.share.releaseWatch();
         }

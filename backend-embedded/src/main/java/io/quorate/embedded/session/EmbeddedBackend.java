@@ -94,7 +94,7 @@ public final class EmbeddedBackend implements Backend {
                     frontEnd.eventLoops.open("quorate-session-" + options.ownerName() + "-" + opened.incrementAndGet());
         } catch (Throwable e) {
             // For example, the process may have as many threads as it can.
-            frontEnd.admission.sessions.giveBack(1);
+            frontEnd.admission.sessions.release(1);
             throw e;
         }
         eventLoops.add(eventLoop);
@@ -122,7 +122,7 @@ public final class EmbeddedBackend implements Backend {
 
     void eventLoopEnded(ClosableEventLoop eventLoop) {
         if (eventLoops.remove(eventLoop)) {
-            frontEnd.admission.sessions.giveBack(1);
+            frontEnd.admission.sessions.release(1);
         }
     }
 
@@ -140,7 +140,7 @@ public final class EmbeddedBackend implements Backend {
     Member servingMember() {
         Interference present = interference;
         boolean mayConnect =
-                present == null || present.fateOf(Interference.Message.CONNECT) == Interference.Fate.ARRIVES;
+                present == null || present.deliveryOf(Interference.Message.CONNECT) == Interference.Delivery.ARRIVES;
         return mayConnect ? frontEnd.servingMember(0) : null;
     }
 
@@ -178,11 +178,11 @@ public final class EmbeddedBackend implements Backend {
     private <T> CompletableFuture<T> ask(Consumer<CompletableFuture<T>> question) {
         ClosableEventLoop eventLoop = frontEnd.eventLoops.open("quorate-answer");
         CompletableFuture<T> answer = new CompletableFuture<>();
-        CompletableFuture<T> told = new CompletableFuture<>();
-        Runnable fail = () -> told.completeExceptionally(closedException());
+        CompletableFuture<T> result = new CompletableFuture<>();
+        Runnable fail = () -> result.completeExceptionally(closedException());
         unanswered.add(fail);
-        answer.thenAccept(known -> eventLoop.finish(() -> told.complete(known)));
-        told.whenComplete((known, failure) -> {
+        answer.thenAccept(known -> eventLoop.finish(() -> result.complete(known)));
+        result.whenComplete((known, failure) -> {
             unanswered.remove(fail);
             answer.cancel(false);
         });
@@ -190,7 +190,7 @@ public final class EmbeddedBackend implements Backend {
         if (closed) {
             fail.run();
         }
-        return told;
+        return result;
     }
 
     private static IllegalStateException closedException() {

@@ -126,7 +126,7 @@ public final class EventLoopThreads implements ClosableEventLoop.Factory {
      * Adds a thread. If the process can start none now, {@link #tick} tries again for as long as an event loop waits.
      */
     private void addThread() {
-        Thread thread = new Server("quorate-event loops-" + ++started);
+        Thread thread = new Server("quorate-event-loops-" + ++started);
         threads.add(thread);
         try {
             thread.start();

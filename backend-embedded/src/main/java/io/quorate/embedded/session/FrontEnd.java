@@ -122,7 +122,7 @@ public final class FrontEnd {
             worked = true;
             List.copyOf(sessions).forEach(session -> session.core.reconsider());
         }
-        if (isForsaken()) {
+        if (hasNoMemberToWaitFor()) {
             List.copyOf(sessions).forEach(session -> session.core.endIfClosing());
         }
         handOver();
@@ -138,7 +138,7 @@ public final class FrontEnd {
     }
 
     /** Returns whether no member will come that a session could wait for. */
-    boolean isForsaken() {
+    boolean hasNoMemberToWaitFor() {
         return leaving && members.get().stream().noneMatch(Member::mayServe);
     }
 
@@ -206,7 +206,7 @@ public final class FrontEnd {
     }
 
     boolean isAnyAlive() {
-        return members.get().stream().anyMatch(member -> member.life() == Lifecycle.RUNNING);
+        return members.get().stream().anyMatch(member -> member.lifecycle() == Lifecycle.RUNNING);
     }
 
     /**

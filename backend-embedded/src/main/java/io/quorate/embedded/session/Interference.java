@@ -21,7 +21,7 @@ public interface Interference {
     }
 
     /** The fate of a message. */
-    enum Fate {
+    enum Delivery {
         /** It arrives. */
         ARRIVES,
         /** It is lost, and neither side notices. */
@@ -31,11 +31,12 @@ public interface Interference {
     }
 
     /** Returns what becomes of a message. The loop calls this. */
-    Fate fateOf(Message message);
+    Delivery deliveryOf(Message message);
 
     /** Returns an interference that breaks the connection at the next message of a kind, once. */
     static Interference breakAtNext(Message kind) {
         AtomicBoolean done = new AtomicBoolean();
-        return message -> message == kind && done.compareAndSet(false, true) ? Fate.BREAKS_CONNECTION : Fate.ARRIVES;
+        return message ->
+                message == kind && done.compareAndSet(false, true) ? Delivery.BREAKS_CONNECTION : Delivery.ARRIVES;
     }
 }

@@ -44,11 +44,11 @@ final class PublishedState {
     void publish(SessionState now) {
         if (!state.isTerminal()) {
             state = now;
-            listeners.forEach(listener -> tell(listener, now));
+            listeners.forEach(listener -> notifyListener(listener, now));
         }
     }
 
-    private void tell(Listener listener, SessionState now) {
+    private void notifyListener(Listener listener, SessionState now) {
         if (!listeners.contains(listener)) {
             return;
         }

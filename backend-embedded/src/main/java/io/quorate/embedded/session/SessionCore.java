@@ -162,7 +162,7 @@ final class SessionCore {
     /**
      * Runs a task on the event loop, or at once if the event loop has ended: the caller called while the session ended.
      */
-    private void tell(Runnable task) {
+    private void runOnEventLoop(Runnable task) {
         outbox.handOver();
         if (!session.eventLoop.offer(task)) {
             task.run();
@@ -171,7 +171,7 @@ final class SessionCore {
 
     void add(ClientWatch watch) {
         if (ended) {
-            tell(() -> watch.end(session.over()));
+            runOnEventLoop(() -> watch.end(session.over()));
         } else {
             link.watches.add(watch);
         }
@@ -245,7 +245,7 @@ final class SessionCore {
 
     void failUnanswered() {
         for (SessionOperation<?> operation : link.removeAll()) {
-            tell(() -> operation.future.completeExceptionally(
+            runOnEventLoop(() -> operation.future.completeExceptionally(
                     operation.isOfUnknownOutcome() ? session.unknown() : session.over()));
         }
     }

@@ -3,10 +3,10 @@ package io.quorate.embedded.session;
 import io.quorate.BackendUnavailableException;
 import io.quorate.embedded.member.Member;
 import io.quorate.embedded.member.Serving;
+import io.quorate.embedded.tree.RegisteredWatch;
 import io.quorate.embedded.tree.Result;
 import io.quorate.embedded.tree.StateMachine;
 import io.quorate.embedded.tree.ValidationResult;
-import io.quorate.embedded.tree.RegisteredWatch;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.Read;
 import java.util.ArrayDeque;
@@ -454,29 +454,29 @@ final class SessionLink implements Serving.Client {
     /** Lets messages get lost from now on, or none if {@code present} is {@code null}. */
     void interfere(@Nullable Interference present) {
         interference = present;
-        if (lostMessages || fate(Interference.Message.CONNECT) == Interference.Fate.BREAKS_CONNECTION) {
+        if (lostMessages || delivery(Interference.Message.CONNECT) == Interference.Delivery.BREAKS_CONNECTION) {
             core.detach();
         }
         core.reconsider();
     }
 
     boolean mayConnect() {
-        return fate(Interference.Message.CONNECT) == Interference.Fate.ARRIVES;
+        return delivery(Interference.Message.CONNECT) == Interference.Delivery.ARRIVES;
     }
 
-    private Interference.Fate fate(Interference.Message message) {
-        return interference == null ? Interference.Fate.ARRIVES : interference.fateOf(message);
+    private Interference.Delivery delivery(Interference.Message message) {
+        return interference == null ? Interference.Delivery.ARRIVES : interference.deliveryOf(message);
     }
 
     private boolean arrives(Interference.Message message) {
         if (interference == null) {
             return true;
         }
-        Interference.Fate fate = fate(message);
-        lostMessages |= fate == Interference.Fate.IS_LOST;
-        if (fate == Interference.Fate.BREAKS_CONNECTION) {
+        Interference.Delivery delivery = delivery(message);
+        lostMessages |= delivery == Interference.Delivery.IS_LOST;
+        if (delivery == Interference.Delivery.BREAKS_CONNECTION) {
             core.breakOff();
         }
-        return fate == Interference.Fate.ARRIVES;
+        return delivery == Interference.Delivery.ARRIVES;
     }
 }

@@ -60,7 +60,7 @@ final class SessionOpening {
         if (over) {
             return;
         }
-        if (asked == null || asked.serving().version() != askedVersion || frontEnd.isForsaken()) {
+        if (asked == null || asked.serving().version() != askedVersion || frontEnd.hasNoMemberToWaitFor()) {
             if (future.isDone() || backend.closed) {
                 fail(new CancellationException());
                 return;

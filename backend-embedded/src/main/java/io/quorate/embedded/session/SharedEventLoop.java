@@ -33,7 +33,7 @@ final class SharedEventLoop implements ClosableEventLoop {
     private static final Logger log = EscapingLogger.of(SharedEventLoop.class);
 
     /** A thread that waits for an operation of the event loop. */
-    private static final class Carrier {
+    private static final class Waiter {
         final Thread thread = Thread.currentThread();
         volatile boolean parked;
     }
@@ -46,7 +46,7 @@ final class SharedEventLoop implements ClosableEventLoop {
     private final ReentrantLock lock = new ReentrantLock();
 
     /** The threads of the carriers. */
-    private final Set<Thread> carriers = ConcurrentHashMap.newKeySet();
+    private final Set<Thread> waiters = ConcurrentHashMap.newKeySet();
 
     private volatile @Nullable Thread runner;
 
@@ -56,8 +56,8 @@ final class SharedEventLoop implements ClosableEventLoop {
     // Guarded by the lock.
     private ArrayDeque<Runnable> tasks = new ArrayDeque<>();
     private ArrayDeque<Runnable> spare = new ArrayDeque<>();
-    private final List<Carrier> awake = new ArrayList<>();
-    private final ArrayDeque<Carrier> parked = new ArrayDeque<>();
+    private final List<Waiter> awake = new ArrayList<>();
+    private final ArrayDeque<Waiter> parked = new ArrayDeque<>();
     private boolean dispatched;
     private volatile boolean finishing;
 
@@ -134,15 +134,15 @@ final class SharedEventLoop implements ClosableEventLoop {
      * lock at once.
      */
     private void unlockAndWake() {
-        Carrier carrier = null;
+        Waiter waiter = null;
         boolean dispatches = false;
         try {
             idle = tasks.isEmpty();
             if (!idle && runner == null && awake.isEmpty()) {
-                carrier = parked.pollLast();
-                if (carrier != null) {
-                    awake.add(carrier);
-                    carrier.parked = false;
+                waiter = parked.pollLast();
+                if (waiter != null) {
+                    awake.add(waiter);
+                    waiter.parked = false;
                 } else {
                     dispatches = !dispatched;
                     dispatched = true;
@@ -151,8 +151,8 @@ final class SharedEventLoop implements ClosableEventLoop {
         } finally {
             lock.unlock();
         }
-        if (carrier != null) {
-            LockSupport.unpark(carrier.thread);
+        if (waiter != null) {
+            LockSupport.unpark(waiter.thread);
         } else if (dispatches) {
             threads.dispatch(this);
         }
@@ -244,7 +244,7 @@ final class SharedEventLoop implements ClosableEventLoop {
     @Override
     public boolean willHelp() {
         Thread caller = Thread.currentThread();
-        boolean will = runner == caller || carriers.contains(caller);
+        boolean will = runner == caller || waiters.contains(caller);
         if (will) {
             loop.signal();
         }
@@ -257,40 +257,40 @@ final class SharedEventLoop implements ClosableEventLoop {
         if (inEventLoop()) {
             return operation.get();
         }
-        Carrier carrier = new Carrier();
+        Waiter waiter = new Waiter();
         try {
-            enter(carrier);
+            enter(waiter);
             CompletableFuture<T> begun = operation.get();
-            carryUntil(begun, carrier, atMost);
+            runAsWaiter(begun, waiter, atMost);
             return begun;
         } finally {
             // The thread runs the rest itself, because waking another one takes longer.
             loop.help();
-            leave(carrier);
+            leave(waiter);
         }
     }
 
-    private void enter(Carrier carrier) {
-        carriers.add(carrier.thread);
+    private void enter(Waiter waiter) {
+        waiters.add(waiter.thread);
         lock.lock();
         try {
-            awake.add(carrier);
+            awake.add(waiter);
         } finally {
             lock.unlock();
         }
     }
 
-    private void leave(Carrier carrier) {
-        carriers.remove(carrier.thread);
+    private void leave(Waiter waiter) {
+        waiters.remove(waiter.thread);
         lock.lock();
         try {
-            awake.remove(carrier);
+            awake.remove(waiter);
         } finally {
             unlockAndWake();
         }
     }
 
-    private void carryUntil(CompletableFuture<?> operation, Carrier carrier, Duration atMost) {
+    private void runAsWaiter(CompletableFuture<?> operation, Waiter waiter, Duration atMost) {
         OptionalLong limit = OptionalLong.empty();
         boolean heard = false;
         // Run the operation's first tasks, so that the loop finds their requests in its first round.
@@ -311,46 +311,46 @@ final class SharedEventLoop implements ClosableEventLoop {
                 limit = atMost.toNanos() == Long.MAX_VALUE
                         ? OptionalLong.empty()
                         : OptionalLong.of(ticker.nanos() + atMost.toNanos());
-                operation.whenComplete((value, failure) -> LockSupport.unpark(carrier.thread));
+                operation.whenComplete((value, failure) -> LockSupport.unpark(waiter.thread));
             }
-            if (!park(operation, carrier, limit)) {
+            if (!park(operation, waiter, limit)) {
                 return;
             }
         }
     }
 
     /** Parks until there may be something to do; returns false if the time is over or the thread is interrupted. */
-    private boolean park(CompletableFuture<?> operation, Carrier carrier, OptionalLong limit) {
+    private boolean park(CompletableFuture<?> operation, Waiter waiter, OptionalLong limit) {
         lock.lock();
         try {
             if (runner == null && !tasks.isEmpty()) {
                 return true;
             }
-            awake.remove(carrier);
-            carrier.parked = true;
-            parked.add(carrier);
+            awake.remove(waiter);
+            waiter.parked = true;
+            parked.add(waiter);
         } finally {
             lock.unlock();
         }
-        boolean goesOn = true;
-        while (goesOn && carrier.parked && !operation.isDone()) {
-            goesOn = parkUntil(limit) && !Thread.currentThread().isInterrupted();
+        boolean continues = true;
+        while (continues && waiter.parked && !operation.isDone()) {
+            continues = parkUntil(limit) && !Thread.currentThread().isInterrupted();
         }
-        if (!carrier.parked) {
+        if (!waiter.parked) {
             // The thread that woke this one has added it to those that are awake.
-            return goesOn;
+            return continues;
         }
         lock.lock();
         try {
-            if (carrier.parked) {
-                carrier.parked = false;
-                parked.remove(carrier);
-                awake.add(carrier);
+            if (waiter.parked) {
+                waiter.parked = false;
+                parked.remove(waiter);
+                awake.add(waiter);
             }
         } finally {
             lock.unlock();
         }
-        return goesOn;
+        return continues;
     }
 
     /**

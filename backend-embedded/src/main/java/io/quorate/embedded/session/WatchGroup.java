@@ -1,8 +1,8 @@
 package io.quorate.embedded.session;
 
 import io.quorate.embedded.tree.NodeChange;
-import io.quorate.embedded.tree.StateMachine;
 import io.quorate.embedded.tree.RegisteredWatch;
+import io.quorate.embedded.tree.StateMachine;
 import io.quorate.spi.WatchBatch;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,7 +24,7 @@ final class WatchGroup {
     private final Namespace namespace;
     private final WatchView view;
     private final WatchDeliveries deliveries;
-    private final Set<ClientWatch> newcomers = new LinkedHashSet<>();
+    private final Set<ClientWatch> pendingConnections = new LinkedHashSet<>();
     private final Set<ClientWatch> served = new LinkedHashSet<>();
 
     /** A copy of the served ones, which deliveries keep; {@code null} after a change. */
@@ -40,22 +40,22 @@ final class WatchGroup {
     }
 
     boolean isEmpty() {
-        return newcomers.isEmpty() && served.isEmpty();
+        return pendingConnections.isEmpty() && served.isEmpty();
     }
 
     /** Adds a watch, which gets its first batch with the next state. */
     void add(ClientWatch watch) {
-        newcomers.add(watch);
+        pendingConnections.add(watch);
     }
 
     void remove(ClientWatch watch) {
-        if (!newcomers.remove(watch) && served.remove(watch)) {
+        if (!pendingConnections.remove(watch) && served.remove(watch)) {
             servedNow = null;
         }
     }
 
     List<ClientWatch> watches() {
-        return Stream.concat(served.stream(), newcomers.stream()).toList();
+        return Stream.concat(served.stream(), pendingConnections.stream()).toList();
     }
 
     /** Resumes from the present state after changes may have been missed. Watches that were served before get a gap. */
@@ -74,16 +74,16 @@ final class WatchGroup {
      * @param wholeIfKnown this state, unless it has to be read
      */
     void welcome(StateMachine state, @Nullable List<WatchBatch.Change> wholeIfKnown) {
-        if (newcomers.isEmpty()) {
+        if (pendingConnections.isEmpty()) {
             return;
         }
         List<WatchBatch.Change> whole =
                 wholeIfKnown == null ? new WatchView(namespace, place).bringTo(state) : wholeIfKnown;
         // Where nothing is, it was so at revision 0 as well.
         WatchBatch first = new WatchBatch(whole.isEmpty() ? 0 : state.appliedIndex(), true, false, whole);
-        deliveries.toAll(first, List.copyOf(newcomers));
-        served.addAll(newcomers);
-        newcomers.clear();
+        deliveries.toAll(first, List.copyOf(pendingConnections));
+        served.addAll(pendingConnections);
+        pendingConnections.clear();
         servedNow = null;
     }
 

@@ -43,7 +43,7 @@ final class AddressChecks {
      * Returns why a caller is not the member whose identity its certificate has. If that identity is a host name, the
      * caller must have the same key as the process that listens at the member's address.
      */
-    Optional<String> objectionToCaller(int member, PeerSecurity.Secured caller) {
+    Optional<String> checkCaller(int member, PeerSecurity.Secured caller) {
         PeerCertificate shown = caller.certificate();
         if (shown == null
                 || settings.security().isConclusive(shown, member)
@@ -70,7 +70,7 @@ final class AddressChecks {
      * Returns why the ensemble must not record an address and an identity for a member. Any address suits a stopped
      * member.
      */
-    Optional<String> objectionToAddress(int member, PeerAddress address, String identity) {
+    Optional<String> checkAddress(int member, PeerAddress address, String identity) {
         String wanted = address + (identity.isEmpty() ? "" : " with the identity " + identity);
         try {
             Dialer.Answer unused = network.dialer.probe(member, address, identity);

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
  *
  * <p>It may if all configured members say that they are new. The configuration may be outdated, though: the cluster may
  * have grown, and live on in members that it does not name. Those have larger ids, so they keep connecting to this
- * member, and send a {@linkplain UnknownPeers notice} when it refuses them. A member therefore listens for a while before it
- * says that it is new, and never says so after a notice.
+ * member, and send a {@linkplain UnknownPeers notice} when it refuses them. A member therefore listens for a while
+ * before it says that it is new, and never says so after a notice.
  *
  * <p>One thread calls {@link #decide}. Any thread may call the other methods.
  */
@@ -43,8 +43,10 @@ final class ClusterStart {
     }
 
     /** Returns this member's answer to others. */
-    BootstrapStatus standing() {
-        return mayBegin && listened && network.notices.anySender().isEmpty() ? BootstrapStatus.NEW : BootstrapStatus.UNKNOWN;
+    BootstrapStatus bootstrapStatus() {
+        return mayBegin && listened && network.notices.anySender().isEmpty()
+                ? BootstrapStatus.NEW
+                : BootstrapStatus.UNKNOWN;
     }
 
     /** Returns why a notice keeps this member from beginning. */
@@ -62,9 +64,9 @@ final class ClusterStart {
         boolean warned = false;
         while (!network.isClosed()) {
             listened = listened || hasListened();
-            BootstrapStatus standing = askRound();
-            if (standing != BootstrapStatus.UNKNOWN) {
-                answer.accept(standing);
+            BootstrapStatus bootstrapStatus = askRound();
+            if (bootstrapStatus != BootstrapStatus.UNKNOWN) {
+                answer.accept(bootstrapStatus);
                 return;
             }
             if (!warned && alert().isPresent()) {
@@ -91,19 +93,20 @@ final class ClusterStart {
     private BootstrapStatus askRound() {
         boolean allNew = true;
         for (int member : new TreeSet<>(settings.members().all().keySet())) {
-            BootstrapStatus standing = member == settings.member() ? BootstrapStatus.NEW : network.dialer.ask(member);
-            if (standing == BootstrapStatus.ESTABLISHED) {
-                return standing;
+            BootstrapStatus bootstrapStatus =
+                    member == settings.member() ? BootstrapStatus.NEW : network.dialer.ask(member);
+            if (bootstrapStatus == BootstrapStatus.ESTABLISHED) {
+                return bootstrapStatus;
             }
-            if (standing == BootstrapStatus.UNKNOWN && listened && mentioned.add(member)) {
+            if (bootstrapStatus == BootstrapStatus.UNKNOWN && listened && mentioned.add(member)) {
                 log.info(
                         "member {} waits for member {} at {}: a new cluster begins when all members are ready",
                         settings.member(),
                         member,
                         settings.members().all().get(member));
             }
-            allNew &= standing == BootstrapStatus.NEW;
+            allNew &= bootstrapStatus == BootstrapStatus.NEW;
         }
-        return allNew && standing() == BootstrapStatus.NEW ? BootstrapStatus.NEW : BootstrapStatus.UNKNOWN;
+        return allNew && bootstrapStatus() == BootstrapStatus.NEW ? BootstrapStatus.NEW : BootstrapStatus.UNKNOWN;
     }
 }

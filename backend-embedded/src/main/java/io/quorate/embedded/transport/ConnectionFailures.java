@@ -16,7 +16,7 @@ import java.util.function.IntPredicate;
 final class ConnectionFailures {
 
     private final Map<Integer, Set<String>> logged = new ConcurrentHashMap<>();
-    private final Map<Integer, String> obstacles = new ConcurrentSkipListMap<>();
+    private final Map<Integer, String> misconfigurations = new ConcurrentSkipListMap<>();
     private final Map<Integer, String> failures = new ConcurrentSkipListMap<>();
 
     /** Counts the refusals by members that are connected to another process with this member's id. */
@@ -35,7 +35,7 @@ final class ConnectionFailures {
 
     /** Stores a configuration mistake that prevents a connection, until {@link #isCleared} or {@link #isAway}. */
     void obstructs(int member, String what) {
-        obstacles.put(member, what);
+        misconfigurations.put(member, what);
     }
 
     /** Stores a failure that may end without a correction. */
@@ -45,24 +45,24 @@ final class ConnectionFailures {
 
     /** Called when a member is not running. Its operator may have corrected an earlier mistake. */
     void isAway(int member, String what) {
-        obstacles.remove(member);
+        misconfigurations.remove(member);
         failures.put(member, what);
     }
 
     /** Called when a connection to a member is possible. */
     void isCleared(int member) {
-        obstacles.remove(member);
+        misconfigurations.remove(member);
         failures.remove(member);
     }
 
     /** Returns the last failures of connections without a known mistake. */
     Optional<String> failures() {
-        return describe(failures, member -> !obstacles.containsKey(member));
+        return describe(failures, member -> !misconfigurations.containsKey(member));
     }
 
     /** Returns the known mistakes that prevent connections to some other members. */
-    Optional<String> obstacles(IntPredicate members) {
-        return describe(obstacles, members);
+    Optional<String> misconfigurations(IntPredicate members) {
+        return describe(misconfigurations, members);
     }
 
     private static Optional<String> describe(Map<Integer, String> reasons, IntPredicate members) {

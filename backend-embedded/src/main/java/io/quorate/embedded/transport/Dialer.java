@@ -45,7 +45,7 @@ final class Dialer {
     }
 
     /** The answer to a probe, and the certificate of its sender if members use certificates. */
-    record Answer(BootstrapStatus standing, @Nullable PeerCertificate certificate) {}
+    record Answer(BootstrapStatus bootstrapStatus, @Nullable PeerCertificate certificate) {}
 
     /** One connection attempt and one probe for each member, also while those of the last run end. */
     private static final int HANDSHAKES_PER_MEMBER = 4;
@@ -125,7 +125,7 @@ final class Dialer {
      */
     private void giveNotice(int member, PeerAddress address) {
         try {
-            if (settings.standing().get() == BootstrapStatus.ESTABLISHED) {
+            if (settings.bootstrapStatus().get() == BootstrapStatus.ESTABLISHED) {
                 Answer unused = visit(member, address, Handshake.Purpose.NOTICE, "");
             }
         } catch (IOException e) {
@@ -240,7 +240,7 @@ final class Dialer {
             if (shown != null && !identity.isEmpty()) {
                 secured = new PeerSecurity.Secured(secured.socket(), any -> shown.fits(identity), shown);
             }
-            return new Answer(greet(secured, member, purpose).standing(), shown);
+            return new Answer(greet(secured, member, purpose).bootstrapStatus(), shown);
         } catch (IOException e) {
             endHandshake(socket, member);
             throw e;
@@ -269,7 +269,7 @@ final class Dialer {
     /** Asks a member for its standing. Returns {@link BootstrapStatus#UNKNOWN} after a failure. */
     BootstrapStatus ask(int member) {
         try {
-            return probe(member).standing();
+            return probe(member).bootstrapStatus();
         } catch (IOException e) {
             report(member, addressOf(member), e);
         } catch (RuntimeException | Error e) {

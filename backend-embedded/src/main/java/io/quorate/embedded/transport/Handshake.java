@@ -60,7 +60,8 @@ final class Handshake {
 
     // The positions in these lists are part of the protocol.
     private static final List<Purpose> PURPOSES = List.of(Purpose.JOIN, Purpose.PROBE, Purpose.CHANGE, Purpose.NOTICE);
-    private static final List<BootstrapStatus> STANDINGS = List.of(BootstrapStatus.UNKNOWN, BootstrapStatus.NEW, BootstrapStatus.ESTABLISHED);
+    private static final List<BootstrapStatus> STATUSES =
+            List.of(BootstrapStatus.UNKNOWN, BootstrapStatus.NEW, BootstrapStatus.ESTABLISHED);
 
     enum Purpose {
         JOIN,
@@ -78,13 +79,19 @@ final class Handshake {
      * This member.
      *
      * @param members the members that may connect
-     * @param standing returns the answer to a probe
+     * @param bootstrapStatus returns the answer to a probe
      * @param format the newest format that it knows
      */
-    record Self(UUID cluster, int id, long incarnation, AddressBook members, Supplier<BootstrapStatus> standing, int format) {
+    record Self(
+            UUID cluster,
+            int id,
+            long incarnation,
+            AddressBook members,
+            Supplier<BootstrapStatus> bootstrapStatus,
+            int format) {
 
-        Self(UUID cluster, int id, long incarnation, AddressBook members, Supplier<BootstrapStatus> standing) {
-            this(cluster, id, incarnation, members, standing, ZabConfig.NEWEST_FORMAT);
+        Self(UUID cluster, int id, long incarnation, AddressBook members, Supplier<BootstrapStatus> bootstrapStatus) {
+            this(cluster, id, incarnation, members, bootstrapStatus, ZabConfig.NEWEST_FORMAT);
         }
     }
 
@@ -93,14 +100,19 @@ final class Handshake {
      *
      * @param purpose the purpose for which the dialer has opened it
      * @param peer the other end
-     * @param standing the other end's answer to a probe; {@link BootstrapStatus#UNKNOWN} at the acceptor
+     * @param bootstrapStatus the other end's answer to a probe; {@link BootstrapStatus#UNKNOWN} at the acceptor
      * @param reader reads frames of the other end only
      */
-    record Established(Purpose purpose, LinkIdentity peer, BootstrapStatus standing, FrameReader reader, FrameWriter writer) {}
+    record Established(
+            Purpose purpose,
+            LinkIdentity peer,
+            BootstrapStatus bootstrapStatus,
+            FrameReader reader,
+            FrameWriter writer) {}
 
     private record Hello(Purpose purpose, int target, long listHash, int format) {}
 
-    private record Welcome(BootstrapStatus standing, int format) {}
+    private record Welcome(BootstrapStatus bootstrapStatus, int format) {}
 
     private final Self self;
     private final @Nullable ClusterKey key;
@@ -163,7 +175,7 @@ final class Handshake {
             writer.write(PROOF, proof(DIALER, mine, peer, hello, welcome));
             byte[] unused = expect(reader, ACCEPTED);
         }
-        return begin(new Established(purpose, peer, answer.standing(), reader, writer), answer.format());
+        return begin(new Established(purpose, peer, answer.bootstrapStatus(), reader, writer), answer.format());
     }
 
     private byte[] hello(int target, Purpose purpose) {
@@ -180,7 +192,7 @@ final class Handshake {
         BinaryInput input = new BinaryInput(ByteBuffer.wrap(welcome));
         try {
             int target = input.count(Integer.MAX_VALUE);
-            BootstrapStatus standing = PeerMessageCodec.choose(STANDINGS, input, "standing");
+            BootstrapStatus bootstrapStatus = PeerMessageCodec.choose(STATUSES, input, "standing");
             long listHash = input.fixed();
             int format = input.count(Integer.MAX_VALUE);
             byte[] unused = input.raw(NONCE_BYTES);
@@ -198,11 +210,11 @@ final class Handshake {
                                 + self.members().all().keySet());
             }
             // The proof covers everything before its length, which takes one byte.
-            byte[] said = Arrays.copyOf(welcome, welcome.length - 1 - proof.length);
-            if (!isProved(proof, ACCEPTOR, peer, mine, hello, said)) {
+            byte[] covered = Arrays.copyOf(welcome, welcome.length - 1 - proof.length);
+            if (!isProved(proof, ACCEPTOR, peer, mine, hello, covered)) {
                 throw refused(Refusal.PROOF, peer);
             }
-            return new Welcome(standing, format);
+            return new Welcome(bootstrapStatus, format);
         } catch (MalformedDataException e) {
             throw new FrameException(Reason.MALFORMED, "invalid welcome: " + e.getMessage(), e);
         }
@@ -260,7 +272,8 @@ final class Handshake {
             check(admission.apply(peer), peer, writer);
         }
         writer.write(ACCEPTED, new byte[0]);
-        return begin(new Established(greeting.purpose(), peer, BootstrapStatus.UNKNOWN, reader, writer), greeting.format());
+        return begin(
+                new Established(greeting.purpose(), peer, BootstrapStatus.UNKNOWN, reader, writer), greeting.format());
     }
 
     private static Hello readHello(byte[] hello) throws FrameException {
@@ -300,7 +313,7 @@ final class Handshake {
     private byte[] welcome(LinkIdentity peer, LinkIdentity mine, byte[] hello) {
         BinaryOutput output = new BinaryOutput(128);
         output.number(peer.sender());
-        output.octet(STANDINGS.indexOf(self.standing().get()));
+        output.octet(STATUSES.indexOf(self.bootstrapStatus().get()));
         introduce(output);
         byte[] proof = proof(ACCEPTOR, mine, peer, hello, output.toByteArray());
         output.number(proof.length);

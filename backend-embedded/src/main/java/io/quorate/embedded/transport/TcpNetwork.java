@@ -82,8 +82,8 @@ public final class TcpNetwork implements Network, Closeable {
     /** Creates a port without opening it. The factory creates its threads, which the port names and makes daemons. */
     public TcpNetwork(TcpSettings settings, ThreadFactory factory) {
         this.settings = settings;
-        this.handshake =
-                new Handshake(settings.self(this::standing), settings.security().key(), settings.random());
+        this.handshake = new Handshake(
+                settings.self(this::bootstrapStatus), settings.security().key(), settings.random());
         this.threads = new TransportThreads(settings.member(), factory);
         this.pending = new PendingHandshakes(TcpSettings.MAX_HANDSHAKES);
         this.rate = new ConnectionRate(
@@ -142,7 +142,7 @@ public final class TcpNetwork implements Network, Closeable {
 
     /** Returns the configuration mistakes that currently prevent connections to other members. */
     public Optional<String> alert() {
-        return closed ? Optional.empty() : reasons.obstacles(member -> !isConnected(member));
+        return closed ? Optional.empty() : reasons.misconfigurations(member -> !isConnected(member));
     }
 
     /** Returns alerts about wrong addresses in the log, and about processes that have data but other members. */
@@ -162,9 +162,9 @@ public final class TcpNetwork implements Network, Closeable {
         return pending.hasOlderThan(time) || greeted.hasOlderThan(time);
     }
 
-    private BootstrapStatus standing() {
+    private BootstrapStatus bootstrapStatus() {
         ClusterStart deciding = start;
-        return deciding == null ? settings.standing().get() : deciding.standing();
+        return deciding == null ? settings.bootstrapStatus().get() : deciding.bootstrapStatus();
     }
 
     boolean isConnected(int member) {
@@ -393,7 +393,7 @@ public final class TcpNetwork implements Network, Closeable {
         String command = new String(Handshake.expect(established.reader(), Handshake.COMMAND), StandardCharsets.UTF_8);
         int member = established.peer().sender();
         String caller = "a command over the network as " + secured.describe(member);
-        Optional<String> objection = addresses.objectionToCaller(member, secured);
+        Optional<String> objection = addresses.checkCaller(member, secured);
         objection.ifPresent(why -> warn("member {} refused to change the members: {}", caller + ": " + why));
         if (greeted.remove(socket)) {
             String failure = objection
@@ -414,7 +414,7 @@ public final class TcpNetwork implements Network, Closeable {
      */
     public static String ask(TcpSettings settings, int member, String command, Duration timeout) throws IOException {
         Handshake handshake = new Handshake(
-                settings.self(settings.standing()), settings.security().key(), settings.random());
+                settings.self(settings.bootstrapStatus()), settings.security().key(), settings.random());
         return new Dialer(settings, handshake, new ConnectionFailures(), address -> {}).ask(member, command, timeout);
     }
 
@@ -444,7 +444,7 @@ public final class TcpNetwork implements Network, Closeable {
         if (refusal != null) {
             return refusal;
         }
-        Optional<String> objection = addresses.objectionToCaller(peer.sender(), secured);
+        Optional<String> objection = addresses.checkCaller(peer.sender(), secured);
         objection.ifPresent(why -> warn("member {} refused a connection: {}", why));
         return objection.isPresent() ? Refusal.CERTIFICATE : null;
     }
@@ -554,7 +554,7 @@ public final class TcpNetwork implements Network, Closeable {
     public void checkAddress(int member, PeerAddress address, String identity, Consumer<Optional<String>> answer) {
         threads.start("check", () -> {
             try {
-                answer.accept(addresses.objectionToAddress(member, address, identity));
+                answer.accept(addresses.checkAddress(member, address, identity));
             } catch (RuntimeException | Error e) {
                 answer.accept(Optional.of("the address " + address + " could not be checked: " + e));
             }

@@ -11,7 +11,7 @@ import java.util.random.RandomGenerator;
  *
  * @param incarnation the number of this run, larger than all earlier ones
  * @param silence the time without a sign of life after which a connection is closed
- * @param standing returns the answer to probes
+ * @param bootstrapStatus returns the answer to probes
  * @param random creates nonces, connection numbers and random pauses
  * @param monotonicNanos the clock for time limits
  * @param driving the member's work, which the reading threads help with
@@ -26,7 +26,7 @@ public record TcpSettings(
         AddressBook members,
         PeerSecurity security,
         Duration silence,
-        Supplier<BootstrapStatus> standing,
+        Supplier<BootstrapStatus> bootstrapStatus,
         RandomGenerator random,
         LongSupplier monotonicNanos,
         Driving driving,

@@ -150,7 +150,8 @@ final class Draft {
         long bytes = owner.ephemeralPathBytes + ephemeralByteDelta + pathBytes;
         // The transaction that closes the session names all these paths, and its size is limited.
         if (bytes > limits.ephemeralPathBytes()) {
-            return new Result.LimitExceeded(LimitKind.EPHEMERAL_PATH_BYTES, position, limits.ephemeralPathBytes(), bytes);
+            return new Result.LimitExceeded(
+                    LimitKind.EPHEMERAL_PATH_BYTES, position, limits.ephemeralPathBytes(), bytes);
         }
         ephemeralDelta++;
         ephemeralByteDelta += pathBytes;

@@ -71,17 +71,20 @@ final class Invariants {
 
     private void checkChildren(Znode node) {
         int count = 0;
-        Znode elder = null;
+        Znode previousSibling = null;
         for (Znode child = node.firstChild(); child != null; child = child.next) {
-            hold(child.parent == node && child.previous == elder, child, "it is not linked to its parent and siblings");
+            hold(
+                    child.parent == node && child.previous == previousSibling,
+                    child,
+                    "it is not linked to its parent and siblings");
             hold(state.tree.find(child.path()) == child, child, "it is not found by its path");
             hold(
-                    elder == null || Children.CREATION_ORDER.compare(elder, child) < 0,
+                    previousSibling == null || Children.CREATION_ORDER.compare(previousSibling, child) < 0,
                     child,
                     "it is out of creation order");
             hold(node.pzxid >= child.czxid, child, "its parent's pzxid precedes its creation");
             checkNode(child);
-            elder = child;
+            previousSibling = child;
             count++;
         }
         hold(count == node.childCount(), node, "it has another number of children than it counts");

@@ -80,7 +80,7 @@ public final class Validator {
                     + " was the last proposal, " + state.appliedIndex() + " is applied");
         }
         pending.forgetUpTo(state.appliedIndex());
-        ValidationResult verdict = judge(request, index, nowMillis);
+        ValidationResult verdict = evaluate(request, index, nowMillis);
         if (verdict instanceof Txn) {
             lastIndex = index;
         }
@@ -96,27 +96,27 @@ public final class Validator {
         }
     }
 
-    private ValidationResult judge(Request request, long index, long nowMillis) {
+    private ValidationResult evaluate(Request request, long index, long nowMillis) {
         if (!(request instanceof Request.OfSession ofSession)) {
             return request instanceof Request.OpenSession open
-                    ? judgeOpenSession(open, index, nowMillis)
-                    : judgeReap((Request.Reap) request, index, nowMillis);
+                    ? evaluateOpenSession(open, index, nowMillis)
+                    : evaluateReap((Request.Reap) request, index, nowMillis);
         }
         PendingSession session = pending.session(ofSession.session());
         if (session == null || session.closedAt != 0) {
             return new ValidationResult.Answer(session == null ? 0 : session.closedAt, new Result.SessionGone());
         }
         if (request instanceof Request.Operation operation) {
-            return judgeOperation(operation, session, index, nowMillis);
+            return evaluateOperation(operation, session, index, nowMillis);
         }
         return request instanceof Request.CloseSession close
-                ? judgeCloseSession(close, session, index, nowMillis)
-                : judgeUnnumbered((Request.Unnumbered) request, session, index, nowMillis);
+                ? evaluateCloseSession(close, session, index, nowMillis)
+                : evaluateUnnumbered((Request.Unnumbered) request, session, index, nowMillis);
     }
 
     // ---- sessions
 
-    private ValidationResult judgeOpenSession(Request.OpenSession open, long index, long nowMillis) {
+    private ValidationResult evaluateOpenSession(Request.OpenSession open, long index, long nowMillis) {
         ByteBuffer password = ByteBuffer.wrap(open.password());
         Long opened = sessions.get(password);
         if (opened != null) {
@@ -136,7 +136,8 @@ public final class Validator {
         return opening;
     }
 
-    private ValidationResult judgeCloseSession(Request.CloseSession close, PendingSession session, long index, long nowMillis) {
+    private ValidationResult evaluateCloseSession(
+            Request.CloseSession close, PendingSession session, long index, long nowMillis) {
         Draft draft = new Draft(pending, limits, index, session);
         for (String path : ownedBy(session)) {
             require(draft.delete(0, path, Op.ANY_REVISION));
@@ -170,7 +171,8 @@ public final class Validator {
 
     // ---- operations of a session
 
-    private ValidationResult judgeOperation(Request.Operation request, PendingSession session, long index, long nowMillis) {
+    private ValidationResult evaluateOperation(
+            Request.Operation request, PendingSession session, long index, long nowMillis) {
         long operation = request.operation();
         if (operation <= session.lastOperation) {
             return answerRetry(session, operation);
@@ -306,7 +308,9 @@ public final class Validator {
             return new Result.LimitExceeded(LimitKind.SEGMENT_BYTES, position, Key.MAX_SEGMENT_BYTES, segment);
         }
         int depth = Paths.depth(path);
-        return depth > Key.MAX_DEPTH ? new Result.LimitExceeded(LimitKind.KEY_DEPTH, position, Key.MAX_DEPTH, depth) : null;
+        return depth > Key.MAX_DEPTH
+                ? new Result.LimitExceeded(LimitKind.KEY_DEPTH, position, Key.MAX_DEPTH, depth)
+                : null;
     }
 
     private Result draftDequeue(Request.Dequeue dequeue, Draft draft) {
@@ -321,7 +325,8 @@ public final class Validator {
 
     // ---- batches of sessions that do not number them
 
-    private ValidationResult judgeUnnumbered(Request.Unnumbered request, PendingSession session, long index, long nowMillis) {
+    private ValidationResult evaluateUnnumbered(
+            Request.Unnumbered request, PendingSession session, long index, long nowMillis) {
         if (request instanceof Request.Claim claim) {
             connections.put(session.id, claim.connection());
             return new ValidationResult.Answer(state.appliedIndex(), Result.Done.INSTANCE);
@@ -330,14 +335,14 @@ public final class Validator {
         if (heard != null && heard != request.connection()) {
             return refused(new Result.Moved());
         }
-        return judgeBatch((Request.Batch) request, session, index, nowMillis);
+        return evaluateBatch((Request.Batch) request, session, index, nowMillis);
     }
 
     /**
      * A batch that changes nothing needs no transaction. Its answer is true once all proposals are applied on which it
      * was judged.
      */
-    private ValidationResult judgeBatch(Request.Batch batch, PendingSession session, long index, long nowMillis) {
+    private ValidationResult evaluateBatch(Request.Batch batch, PendingSession session, long index, long nowMillis) {
         Draft draft = new Draft(pending, portLimits, index, session);
         // Other servers may have admitted the clients to larger values than this ensemble's own.
         draft.maxDataBytes = TreeLimits.HARD_DATA_BYTES;
@@ -371,7 +376,7 @@ public final class Validator {
         unusedBeforeMillis = millis;
     }
 
-    private ValidationResult judgeReap(Request.Reap reap, long index, long nowMillis) {
+    private ValidationResult evaluateReap(Request.Reap reap, long index, long nowMillis) {
         Draft draft = new Draft(pending, limits, index, null);
         long bytes = 0;
         for (String path : reap.paths()) {

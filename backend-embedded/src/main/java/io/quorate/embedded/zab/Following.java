@@ -324,7 +324,7 @@ final class Following extends Role {
     private void releaseHeld() {
         ArrayDeque<Message> messages = Objects.requireNonNull(held);
         held = null;
-        while (!messages.isEmpty() && peer.isPlaying(this)) {
+        while (!messages.isEmpty() && peer.isCurrent(this)) {
             receive(leader, messages.remove());
         }
     }

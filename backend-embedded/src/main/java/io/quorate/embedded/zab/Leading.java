@@ -265,11 +265,11 @@ final class Leading extends Role {
         promised = true;
         peer.announceRole();
         for (Learner learner : learners.all()) {
-            if (peer.isPlaying(this)) {
+            if (peer.isCurrent(this)) {
                 offerEpoch(learner);
             }
         }
-        if (peer.isPlaying(this)) {
+        if (peer.isCurrent(this)) {
             considerSynchronization();
         }
     }

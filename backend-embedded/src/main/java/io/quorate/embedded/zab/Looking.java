@@ -114,7 +114,7 @@ final class Looking extends Role {
         }
         long before = announcements;
         reconsider();
-        if (behind && announcements == before && announced != null && peer.isPlaying(this)) {
+        if (behind && announcements == before && announced != null && peer.isCurrent(this)) {
             peer.send(sender, announced);
         }
     }
@@ -166,7 +166,7 @@ final class Looking extends Role {
      * not enough, because that leader may have crashed.
      */
     private boolean isBelieved(int leader) {
-        if (!saysItLeads(leader) || !isBacked(leader)) {
+        if (!claimsToLead(leader) || !isBacked(leader)) {
             return false;
         }
         if (heardFrom[leader].established()) {
@@ -198,7 +198,7 @@ final class Looking extends Role {
         boolean stands = voter && isInContactWithQuorum(own);
         Vote best = bestVote(own, stands);
         announce(own, best, voter, stands);
-        if (saysItLeads(ZabPeer.positionOf(best.member()))) {
+        if (claimsToLead(ZabPeer.positionOf(best.member()))) {
             // It has counted its votes, so this member need not do it again.
             return ZabPeer.positionOf(best.member());
         }
@@ -217,7 +217,7 @@ final class Looking extends Role {
         return unanimous || waited ? ZabPeer.positionOf(winner) : -1;
     }
 
-    private boolean saysItLeads(int member) {
+    private boolean claimsToLead(int member) {
         Message.Notification word = heardFrom[member];
         return word != null && word.role() == RoleName.LEADING;
     }
@@ -250,8 +250,8 @@ final class Looking extends Role {
     /** Returns whether this member has two-way contact with another one. */
     private boolean isBacked(int member) {
         Message.Notification word = heardFrom[member];
-        boolean hearsMe = word != null && (word.heard() & (1L << peer.self)) != 0;
-        return peer.hasHeardOf(member) && hearsMe;
+        boolean hearsThisMember = word != null && (word.heard() & (1L << peer.self)) != 0;
+        return peer.hasHeardOf(member) && hearsThisMember;
     }
 
     private Vote bestVote(Vote own, boolean stands) {

@@ -316,7 +316,7 @@ public final class ZabPeer {
     }
 
     /** Returns whether a role is still the current one. Handlers check this after a call that may have ended it. */
-    boolean isPlaying(Role asking) {
+    boolean isCurrent(Role asking) {
         return role == asking;
     }
 

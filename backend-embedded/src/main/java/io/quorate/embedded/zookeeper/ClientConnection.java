@@ -207,7 +207,7 @@ final class ClientConnection {
         frames.forEach(
                 frame -> arrivals.add(new Arrival(frame, clients.ensemble().roundNanos())));
         schedule();
-        run(this::giveSignOfLife);
+        run(this::touchSession);
     }
 
     private void schedule() {
@@ -285,7 +285,7 @@ final class ClientConnection {
         }
         if (!arrivals.isEmpty() || replies.isNextDue()) {
             // The client is alive, although its pings wait behind these requests.
-            run(this::giveSignOfLife);
+            run(this::touchSession);
             schedule();
         }
     }
@@ -526,7 +526,7 @@ final class ClientConnection {
     }
 
     /** Reminds the leader of the session unless it has heard of it lately. */
-    private void giveSignOfLife() {
+    private void touchSession() {
         if (stage == Stage.OPEN && clients.ensemble().roundNanos() - heardNanos > signNanos) {
             submit(new Request.Batch(session, connection, List.of(), List.of()), result -> {});
         }
@@ -581,7 +581,7 @@ final class ClientConnection {
     /** Writes the due replies at once, because a read must not show a write that the client has sent after it. */
     private void replyBeforeLaterWrites() {
         while (replies.isNextDue()) {
-            if (resources.scheduler().isOverdrawn() && replies.nextCost() > EXPENSIVE_BYTES) {
+            if (resources.scheduler().isOverBudget() && replies.nextCost() > EXPENSIVE_BYTES) {
                 endAt(EXPENSIVE);
             } else {
                 replyNext();

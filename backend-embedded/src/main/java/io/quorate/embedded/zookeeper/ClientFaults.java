@@ -37,7 +37,7 @@ final class ClientFaults {
     /** Returns whether the connection of a session breaks instead of carrying a message. */
     boolean breaks(long session, Interference.Message message) {
         Interference present = interferences.get(session);
-        return present != null && present.fateOf(message) == Interference.Fate.BREAKS_CONNECTION;
+        return present != null && present.deliveryOf(message) == Interference.Delivery.BREAKS_CONNECTION;
     }
 
     /** Changes the delay of a session. Delayed messages arrive at once, so that no later one overtakes them. */

@@ -34,8 +34,8 @@ final class ConsumerRanking {
     static <C> List<C> first(Collection<C> consumers, Function<C, String> address, ToDoubleFunction<C> weight) {
         Map<String, Origin<C>> byOrigin = new LinkedHashMap<>();
         for (C consumer : consumers) {
-            Origin<C> origin =
-                    byOrigin.computeIfAbsent(HandshakeEviction.origin(address.apply(consumer)), unused -> new Origin<>());
+            Origin<C> origin = byOrigin.computeIfAbsent(
+                    HandshakeEviction.origin(address.apply(consumer)), unused -> new Origin<>());
             Weighed<C> weighed = new Weighed<>(consumer, weight.applyAsDouble(consumer));
             origin.consumers.add(weighed);
             origin.weight += weighed.weight();

@@ -83,8 +83,8 @@ final class EventWork {
     }
 
     private void closeHeaviest() {
-        for (ClientConnection worst :
-                ConsumerRanking.first(byClient.keySet(), ClientConnection::address, each -> byClient.getOrDefault(each, 0L))) {
+        for (ClientConnection worst : ConsumerRanking.first(
+                byClient.keySet(), ClientConnection::address, each -> byClient.getOrDefault(each, 0L))) {
             if (total <= MAX_EVENTS / 8) {
                 return;
             }

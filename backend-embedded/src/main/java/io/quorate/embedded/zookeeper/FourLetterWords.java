@@ -41,7 +41,7 @@ record FourLetterWords(MemberClients clients, ClientConnection caller) {
             case "cons" -> ifServing(member -> connections(false) + "\n");
             case "conf" -> ifServing(member -> configuration());
             case "dump" -> ifServing(this::sessions);
-            case "mntr" -> ifServing(this::figures);
+            case "mntr" -> ifServing(this::metrics);
             case "wchs" -> ifServing(member -> watches());
             case "wchp" -> ifServing(member -> watchListing(member).byPath());
             case "wchc" -> ifServing(member -> watchListing(member).bySession());
@@ -90,7 +90,7 @@ record FourLetterWords(MemberClients clients, ClientConnection caller) {
 
     /** A member without a disk has no files. */
     private static String fileSizes(Member member) {
-        FileSizes sizes = member.diskFigures().map(DiskMetrics::files).orElse(FileSizes.NONE);
+        FileSizes sizes = member.diskMetrics().map(DiskMetrics::files).orElse(FileSizes.NONE);
         return "datadir_size: " + sizes.otherBytes() + "\nlogdir_size: " + sizes.logBytes() + "\n";
     }
 
@@ -170,7 +170,7 @@ record FourLetterWords(MemberClients clients, ClientConnection caller) {
         return text(lines, "=");
     }
 
-    private String figures(Member member) {
+    private String metrics(Member member) {
         Traffic traffic = clients.traffic();
         Map<String, Object> lines = new LinkedHashMap<>();
         lines.put("zk_version", VERSION);

@@ -36,7 +36,7 @@ final class MemberClients implements Serving.Observer {
     private final PortWatches watches;
     private final RecordOutput scratch;
     private final Set<ClientConnection> clients = new LinkedHashSet<>();
-    private final PendingConnections<ClientConnection> newcomers;
+    private final PendingConnections<ClientConnection> pendingConnections;
     private boolean sweeping;
     /** Other threads may read this. */
     private final Map<Long, ClientConnection> bySession = new ConcurrentHashMap<>();
@@ -63,7 +63,7 @@ final class MemberClients implements Serving.Observer {
         this.id = id;
         this.address = address;
         this.faults = faults;
-        this.newcomers = new PendingConnections<>(limits, ClientConnection::isSilent);
+        this.pendingConnections = new PendingConnections<>(limits, ClientConnection::isSilent);
     }
 
     ServedEnsemble ensemble() {
@@ -119,24 +119,24 @@ final class MemberClients implements Serving.Observer {
     // ---- clients
 
     void add(ClientConnection client) {
-        if (!newcomers.admits(client.address())) {
-            client.endAt(newcomers.limits().ofFailures());
+        if (!pendingConnections.admits(client.address())) {
+            client.endAt(pendingConnections.limits().ofFailures());
             return;
         }
         clients.add(client);
-        newcomers
+        pendingConnections
                 .add(client, client.address(), ensemble.roundNanos())
-                .ifPresent(leaving -> leaving.endAt(newcomers.limits().ofConnections()));
+                .ifPresent(leaving -> leaving.endAt(pendingConnections.limits().ofConnections()));
         sweepLater();
     }
 
     /** Called when a client sends its first request. */
     void greet(ClientConnection client) {
-        newcomers.greet(client);
+        pendingConnections.greet(client);
     }
 
     private void sweepLater() {
-        if (!sweeping && !newcomers.isEmpty()) {
+        if (!sweeping && !pendingConnections.isEmpty()) {
             sweeping = true;
             ensemble.runAfter(PendingConnections.SWEEP, this::sweep);
         }
@@ -144,9 +144,9 @@ final class MemberClients implements Serving.Observer {
 
     private void sweep() {
         sweeping = false;
-        newcomers
+        pendingConnections
                 .expire(ensemble.roundNanos())
-                .forEach(late -> late.endAt(newcomers.limits().ofSilence()));
+                .forEach(late -> late.endAt(pendingConnections.limits().ofSilence()));
         sweepLater();
     }
 
@@ -178,7 +178,7 @@ final class MemberClients implements Serving.Observer {
 
     void remove(ClientConnection client) {
         clients.remove(client);
-        newcomers.remove(client);
+        pendingConnections.remove(client);
         bySession.remove(client.session(), client);
         watches.removeAll(client);
     }
@@ -190,15 +190,17 @@ final class MemberClients implements Serving.Observer {
     /** Closes all connections. */
     void endAll() {
         waiting.clear();
-        newcomers.clear();
+        pendingConnections.clear();
         window.clear();
         List.copyOf(clients).forEach(ClientConnection::end);
     }
 
     /** Ends a session if this member leads and a client of a port owns it. */
     void expire(long session) {
-        member().filter(member ->
-                        member.state().session(session).filter(ClientConnection::owns).isPresent())
+        member().filter(member -> member.state()
+                        .session(session)
+                        .filter(ClientConnection::owns)
+                        .isPresent())
                 .ifPresent(member -> member.serving().expire(session));
     }
 

@@ -78,7 +78,8 @@ final class MemoryBudget {
             return;
         }
         long now = nanos.getAsLong();
-        for (Account worst : ConsumerRanking.first(accounts, account -> account.address, account -> account.weight(now))) {
+        for (Account worst :
+                ConsumerRanking.first(accounts, account -> account.address, account -> account.weight(now))) {
             if (used.get() <= limit - limit / 8) {
                 return;
             }

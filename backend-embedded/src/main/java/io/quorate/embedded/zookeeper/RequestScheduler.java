@@ -20,7 +20,7 @@ final class RequestScheduler {
     private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     /** The time of one round from which on work that cannot wait is refused. */
-    private static final long OVERDRAWN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long OVER_BUDGET_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** The work of one connection. */
     static final class Task {
@@ -68,8 +68,8 @@ final class RequestScheduler {
     }
 
     /** Returns whether this round has taken far longer than its slice. */
-    boolean isOverdrawn() {
-        return usedNanos > OVERDRAWN_NANOS;
+    boolean isOverBudget() {
+        return usedNanos > OVER_BUDGET_NANOS;
     }
 
     private void enqueue(Task task) {
@@ -103,7 +103,7 @@ final class RequestScheduler {
             running = false;
         }
         if (!ready.isEmpty()) {
-            ensemble.runAfter(Duration.ofNanos(Math.min(usedNanos, OVERDRAWN_NANOS) / 4), this::resume);
+            ensemble.runAfter(Duration.ofNanos(Math.min(usedNanos, OVER_BUDGET_NANOS) / 4), this::resume);
             paused = true;
         }
     }

@@ -75,7 +75,7 @@ final class TlsChannel {
                 // One read may bring several packets, and the selector does not know of those that are left.
             }
         } catch (SSLException e) {
-            tellWhy();
+            sendAlert();
             throw new MalformedDataException("no TLS connection was established: " + e.getMessage(), e);
         }
         received.compact();
@@ -111,7 +111,7 @@ final class TlsChannel {
         }
     }
 
-    private void tellWhy() {
+    private void sendAlert() {
         try {
             shakeHands();
         } catch (IOException e) {

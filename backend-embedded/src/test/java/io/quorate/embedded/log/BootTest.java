@@ -72,31 +72,31 @@ class BootTest {
     }
 
     @Test
-    void condemnedFilesAreSetAsideOnce() throws IOException {
+    void invalidatedFilesAreSetAsideOnce() throws IOException {
         MemberStorage storage = written(3, 10);
-        storage.condemn("the state was another one");
+        storage.invalidate("the state was another one");
         storage.close();
         StorageConfig later = new StorageConfig(Given.CLUSTER, 1, false, false, () -> 200, Given.SMALL);
         MemberStorage after = MemberStorage.open(disk, later);
         assertThat(after.report().outcome()).isEqualTo(Outcome.QUARANTINED);
         assertThat(after.report().damage()).hasMessageContaining("the state was another one");
         assertThat(after.mayVote()).isFalse();
-        assertThat(disk.list()).anyMatch(name -> name.startsWith(Names.ASIDE)).doesNotContain(Names.CONDEMNED);
+        assertThat(disk.list()).anyMatch(name -> name.startsWith(Names.ASIDE)).doesNotContain(Names.INVALIDATED);
         after.close();
         assertThat(MemberStorage.open(disk, later).report().outcome()).isEqualTo(Outcome.CLEAN);
     }
 
     @Test
-    void aCondemnedSingleMemberStartsAfterASalvage() throws IOException {
+    void invalidatedSingleMemberStartsAfterASalvage() throws IOException {
         MemberStorage storage = written(3, 10);
-        storage.condemn("the state was another one");
+        storage.invalidate("the state was another one");
         storage.close();
         assertThatThrownBy(() -> MemberStorage.open(disk, Given.singleMember()))
                 .isInstanceOf(CorruptStorageException.class)
                 .hasMessageContaining("quorate-log salvage");
         new Salvage(disk, Given.SMALL).run(() -> 300);
         MemberStorage salvaged = MemberStorage.open(disk, Given.singleMember());
-        assertThat(salvaged.meta().standing()).isEqualTo(VotingStatus.SALVAGED);
+        assertThat(salvaged.meta().votingStatus()).isEqualTo(VotingStatus.SALVAGED);
         assertThat(salvaged.log().durable().index()).isEqualTo(3);
     }
 
@@ -444,7 +444,9 @@ class BootTest {
                 SimulatedDisk after = damaged.afterPowerCut(seed);
                 try {
                     MemberStorage single = MemberStorage.open(after, Given.singleMember());
-                    assertThat(single.newestSnapshot()).map(SnapshotInfo::lastIndex).contains(20L);
+                    assertThat(single.newestSnapshot())
+                            .map(SnapshotInfo::lastIndex)
+                            .contains(20L);
                     assertThat(single.log().durable().index()).isEqualTo(40);
                     assertThat(single.meta().identity().incarnation()).isEqualTo(300);
                     salvaged++;

@@ -120,7 +120,8 @@ public final class DiskStage implements Stage {
     }
 
     private void receive(long index) throws IOException {
-        SnapshotInfo snapshot = new SnapshotInfo(new LogPoint(storage().meta().acceptedEpoch(), index, index * 31), index);
+        SnapshotInfo snapshot =
+                new SnapshotInfo(new LogPoint(storage().meta().acceptedEpoch(), index, index * 31), index);
         SnapshotFileWriter writer = storage().beginReceiving(snapshot);
         writer.write(Given.stateAt(index));
         writer.finish();

@@ -158,7 +158,7 @@ public final class LogInputs {
         return switch (value & 7) {
             case 0 -> Names.META_A;
             case 1 -> Names.META_B;
-            case 2 -> Names.CONDEMNED;
+            case 2 -> Names.INVALIDATED;
             case 3 -> Names.MOVING_ASIDE;
             case 4 -> Names.MOVING_IN;
             case 5 -> Names.snapshot(number & 0xF);

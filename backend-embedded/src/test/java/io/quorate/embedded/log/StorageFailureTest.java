@@ -101,14 +101,14 @@ class StorageFailureTest {
     /** Lets each operation of a kind fail in a separate run. Returns the number of operations. */
     private static int failures(BiConsumer<SimulatedDisk, BooleanSupplier> kind) throws IOException {
         int failures = 0;
-        while (failsInTheWholeLife(kind, failures + 1)) {
+        while (failsInTheWholeRun(kind, failures + 1)) {
             failures++;
         }
         return failures;
     }
 
     /** Lets the n-th operation of a kind fail. Returns whether there were that many. */
-    private static boolean failsInTheWholeLife(BiConsumer<SimulatedDisk, BooleanSupplier> kind, int n)
+    private static boolean failsInTheWholeRun(BiConsumer<SimulatedDisk, BooleanSupplier> kind, int n)
             throws IOException {
         SimulatedDisk disk = new SimulatedDisk();
         int[] left = {n};

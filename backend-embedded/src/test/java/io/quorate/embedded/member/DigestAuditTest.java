@@ -28,7 +28,7 @@ final class DigestAuditTest {
         audit.report(2, 1_000, 7);
         audit.report(1, 1_000, 7);
         audit.report(3, 1_000, 7);
-        tick(DigestAudit.PATIENCE_TICKS);
+        tick(DigestAudit.TIMEOUT_TICKS);
         assertThat(verdicts).isEmpty();
     }
 
@@ -39,7 +39,7 @@ final class DigestAuditTest {
         assertThat(verdicts).isEmpty();
         audit.report(3, 1_000, 7);
         assertThat(verdicts).containsExactly("2 at 1000 should have 7");
-        tick(2 * DigestAudit.PATIENCE_TICKS);
+        tick(2 * DigestAudit.TIMEOUT_TICKS);
         assertThat(verdicts).hasSize(1);
     }
 
@@ -73,7 +73,7 @@ final class DigestAuditTest {
     void divergenceBetweenTwoMembersIsReportedAsUncertain() {
         audit.report(1, 1_000, 7);
         audit.report(2, 1_000, 8);
-        tick(DigestAudit.PATIENCE_TICKS - 1);
+        tick(DigestAudit.TIMEOUT_TICKS - 1);
         assertThat(verdicts).isEmpty();
         tick(1);
         assertThat(verdicts).containsExactly("2 at 1000 should have 7?");
@@ -83,7 +83,7 @@ final class DigestAuditTest {
     void memberThatIsAloneAtAnIndexIsNotJudged() {
         audit.report(1, 1_000, 7);
         audit.report(2, 2_000, 8);
-        tick(2 * DigestAudit.PATIENCE_TICKS);
+        tick(2 * DigestAudit.TIMEOUT_TICKS);
         assertThat(verdicts).isEmpty();
     }
 

@@ -24,14 +24,14 @@ final class DiskWatchTest {
     void forceWithinTheLimitIsFine() {
         force(LIMIT);
         assertThat(watch.health().alert(1)).isEmpty();
-        assertThat(watch.health().figures()).contains(new DiskMetrics(1, 0, LIMIT, LIMIT, FileSizes.NONE));
+        assertThat(watch.health().metrics()).contains(new DiskMetrics(1, 0, LIMIT, LIMIT, FileSizes.NONE));
     }
 
     @Test
     void slowForceIsCountedAndToldForAWhile() {
         force(LIMIT + 1);
         force(5);
-        assertThat(watch.health().figures()).contains(new DiskMetrics(2, 1, 5, LIMIT + 1, FileSizes.NONE));
+        assertThat(watch.health().metrics()).contains(new DiskMetrics(2, 1, 5, LIMIT + 1, FileSizes.NONE));
         assertThat(watch.health().alert(1))
                 .hasValueSatisfying(text -> assertThat(text).contains("slow"));
         assertThat(watch.health().isBlocked()).isFalse();

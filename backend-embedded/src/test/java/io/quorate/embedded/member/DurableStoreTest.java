@@ -55,11 +55,11 @@ final class DurableStoreTest {
             SimulatedDisk disk = new SimulatedDisk();
             int[] left = {n};
             kind.accept(disk, () -> --left[0] == 0);
-            StoreLife life = new StoreLife(disk);
-            life.live();
-            failures += life.failure == null ? 0 : 1;
+            StoreIncarnation run = new StoreIncarnation(disk);
+            run.live();
+            failures += run.failure == null ? 0 : 1;
             assertThat(disk.openFiles())
-                    .as("files open after failure %s: %s", n, life.failure)
+                    .as("files open after failure %s: %s", n, run.failure)
                     .isZero();
             assertThat(disk.isLocked()).isFalse();
         }
@@ -67,7 +67,7 @@ final class DurableStoreTest {
     }
 
     /** A store that is worked by hand, from its opening to its end. */
-    private static final class StoreLife implements MemberStore.Listener, DurableStore.Runner {
+    private static final class StoreIncarnation implements MemberStore.Listener, DurableStore.Runner {
 
         private final ArrayDeque<Runnable> beside = new ArrayDeque<>();
         private final List<LogRecord> records = new ArrayList<>();
@@ -79,11 +79,11 @@ final class DurableStoreTest {
         private boolean lacksThreads;
         private int abandoned;
 
-        StoreLife(SimulatedDisk disk) {
+        StoreIncarnation(SimulatedDisk disk) {
             this(disk, new SimulatedDisk());
         }
 
-        StoreLife(SimulatedDisk disk, SimulatedDisk common) {
+        StoreIncarnation(SimulatedDisk disk, SimulatedDisk common) {
             this.common = common;
             this.directory = new EnsembleDirectory(disks(common, disk), 3, () -> new UUID(1, 2), () -> true);
             DurableRecovery recovery = new DurableRecovery(directory, 1, () -> 100);
@@ -145,7 +145,7 @@ final class DurableStoreTest {
         public void offered() {}
 
         @Override
-        public void telling(boolean idle) {
+        public void beforeReporting(boolean idle) {
             told.add(idle);
         }
 
@@ -191,35 +191,35 @@ final class DurableStoreTest {
     @Test
     void errorFailsTheStoreAndNotItsThread() throws InterruptedException {
         SimulatedDisk disk = new SimulatedDisk();
-        StoreLife life = new StoreLife(disk);
+        StoreIncarnation run = new StoreIncarnation(disk);
         Error planted = new OutOfMemoryError("planted");
-        life.store.open(life);
-        life.store.readSnapshot(LogPoint.GENESIS, 0, 1, content -> {
+        run.store.open(run);
+        run.store.readSnapshot(LogPoint.GENESIS, 0, 1, content -> {
             throw planted;
         });
-        life.work();
-        assertThat(life.failure).isSameAs(planted);
-        life.store.close();
-        life.work();
+        run.work();
+        assertThat(run.failure).isSameAs(planted);
+        run.store.close();
+        run.work();
         assertThat(disk.isLocked()).isFalse();
     }
 
-    private static StoreLife withTenRecords(SimulatedDisk disk) throws InterruptedException {
-        StoreLife life = new StoreLife(disk);
-        life.store.open(life);
-        life.store.persistPromise(1, new EpochPromise(1, 2, 1, true));
-        life.store.append(1, life.records(10, 10_000));
-        life.work();
-        return life;
+    private static StoreIncarnation withTenRecords(SimulatedDisk disk) throws InterruptedException {
+        StoreIncarnation run = new StoreIncarnation(disk);
+        run.store.open(run);
+        run.store.persistPromise(1, new EpochPromise(1, 2, 1, true));
+        run.store.append(1, run.records(10, 10_000));
+        run.work();
+        return run;
     }
 
     @Test
     void readsOnlyAsManyRecordsAsItMay() throws InterruptedException {
-        StoreLife life = withTenRecords(new SimulatedDisk());
+        StoreIncarnation run = withTenRecords(new SimulatedDisk());
         List<LogRecord> read = new ArrayList<>();
 
-        life.store.readRecords(2, 10, 35_000, records -> read.addAll(records.orElseThrow()));
-        life.work();
+        run.store.readRecords(2, 10, 35_000, records -> read.addAll(records.orElseThrow()));
+        run.work();
 
         assertThat(read).extracting(LogRecord::index).containsExactly(2L, 3L, 4L);
     }
@@ -227,34 +227,34 @@ final class DurableStoreTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void recordsThatAreGoneDoNotFailTheStore(boolean truncated) throws InterruptedException {
-        StoreLife life = withTenRecords(new SimulatedDisk());
+        StoreIncarnation run = withTenRecords(new SimulatedDisk());
         List<Optional<List<LogRecord>>> read = new ArrayList<>();
         if (truncated) {
-            life.store.truncate(1, 9);
+            run.store.truncate(1, 9);
         } else {
             LogPoint point = new LogPoint(1, 40, 123);
-            life.store.install(1, new MemberStore.Received(point, 78, Roster.EMPTY, List.of(new byte[100])));
+            run.store.install(1, new MemberStore.Received(point, 78, Roster.EMPTY, List.of(new byte[100])));
         }
 
-        life.store.readRecords(1, 10, 1, read::add);
-        life.work();
+        run.store.readRecords(1, 10, 1, read::add);
+        run.work();
 
-        assertThat(life.failure).isNull();
+        assertThat(run.failure).isNull();
         assertThat(read).containsExactly(Optional.empty());
     }
 
     /** A restart needs none of these records, but the leader offers them to its followers. */
     @Test
     void recordsBetweenTheBaseAndTheOnlySnapshotStay() throws InterruptedException {
-        StoreLife life = withTenRecords(new SimulatedDisk());
-        life.store.append(1, life.records(40, 10_000));
-        life.store.keepSnapshot(life.records.get(49).point(), 77, 20, List.of(new byte[100]));
-        life.work();
+        StoreIncarnation run = withTenRecords(new SimulatedDisk());
+        run.store.append(1, run.records(40, 10_000));
+        run.store.keepSnapshot(run.records.get(49).point(), 77, 20, List.of(new byte[100]));
+        run.work();
         List<Boolean> found = new ArrayList<>();
 
-        life.store.readRecords(1, 50, 1, records -> found.add(records.isPresent()));
-        life.store.readRecords(21, 50, 1, records -> found.add(records.isPresent()));
-        life.work();
+        run.store.readRecords(1, 50, 1, records -> found.add(records.isPresent()));
+        run.store.readRecords(21, 50, 1, records -> found.add(records.isPresent()));
+        run.work();
 
         assertThat(found).containsExactly(false, true);
     }
@@ -263,25 +263,25 @@ final class DurableStoreTest {
     @ValueSource(booleans = {false, true})
     void closedStoreDeletesAnUnfinishedSnapshot(boolean partIsReported) throws InterruptedException {
         SimulatedDisk disk = new SimulatedDisk();
-        StoreLife life = withTenRecords(disk);
-        life.store.addToSnapshot(life.records.get(9).point(), 77, List.of(new byte[100_000]));
+        StoreIncarnation run = withTenRecords(disk);
+        run.store.addToSnapshot(run.records.get(9).point(), 77, List.of(new byte[100_000]));
         if (partIsReported) {
-            life.work();
+            run.work();
         }
 
-        life.store.close();
-        life.work();
+        run.store.close();
+        run.work();
 
         assertThat(disk.openFiles()).isZero();
         assertThat(disk.list()).noneMatch(name -> name.startsWith("snap-"));
     }
 
-    private static StoreLife filledByAnUnfinishedSnapshot(SimulatedDisk disk) throws InterruptedException {
-        StoreLife life = withTenRecords(disk);
-        life.store.addToSnapshot(life.records.get(9).point(), 77, List.of(new byte[1 << 20]));
-        life.work();
+    private static StoreIncarnation filledByAnUnfinishedSnapshot(SimulatedDisk disk) throws InterruptedException {
+        StoreIncarnation run = withTenRecords(disk);
+        run.store.addToSnapshot(run.records.get(9).point(), 77, List.of(new byte[1 << 20]));
+        run.work();
         disk.limitTo(disk.used());
-        return life;
+        return run;
     }
 
     /**
@@ -292,39 +292,39 @@ final class DurableStoreTest {
     void operationWithoutRoomGetsThatOfAnUnfinishedSnapshot(boolean installs, boolean duringAPart)
             throws InterruptedException {
         SimulatedDisk disk = new SimulatedDisk();
-        StoreLife life = filledByAnUnfinishedSnapshot(disk);
-        LogPoint point = life.records.get(9).point();
+        StoreIncarnation run = filledByAnUnfinishedSnapshot(disk);
+        LogPoint point = run.records.get(9).point();
         if (duringAPart) {
-            life.store.addToSnapshot(point, 77, List.of(new byte[1]));
+            run.store.addToSnapshot(point, 77, List.of(new byte[1]));
         }
 
         if (installs) {
             LogPoint received = new LogPoint(1, 40, 123);
-            life.store.install(1, new MemberStore.Received(received, 78, Roster.EMPTY, List.of(new byte[100_000])));
+            run.store.install(1, new MemberStore.Received(received, 78, Roster.EMPTY, List.of(new byte[100_000])));
         } else {
-            life.store.append(1, life.records(10, 10_000));
+            run.store.append(1, run.records(10, 10_000));
         }
-        life.work();
-        life.store.perform();
+        run.work();
+        run.store.perform();
 
-        assertThat(life.store.waitsForRoom()).isFalse();
-        assertThat(life.failure).isNull();
+        assertThat(run.store.waitsForRoom()).isFalse();
+        assertThat(run.failure).isNull();
         assertThat(disk.list()).noneMatch(name -> name.endsWith(".tmp"));
     }
 
     @Test
     void discardedSnapshotIsAbandonedOnceAndCanBeginAgain() throws InterruptedException {
         SimulatedDisk disk = new SimulatedDisk();
-        StoreLife life = filledByAnUnfinishedSnapshot(disk);
-        LogPoint point = life.records.get(9).point();
-        life.store.append(1, life.records(10, 10_000));
-        life.work();
+        StoreIncarnation run = filledByAnUnfinishedSnapshot(disk);
+        LogPoint point = run.records.get(9).point();
+        run.store.append(1, run.records(10, 10_000));
+        run.work();
 
         for (int attempt = 0; attempt < 2; attempt++) {
             assertThat(disk.list()).noneMatch(name -> name.startsWith("snap-"));
-            life.store.keepSnapshot(point, 77, 0, List.of(new byte[100]));
-            life.work();
-            assertThat(life.abandoned).isEqualTo(1);
+            run.store.keepSnapshot(point, 77, 0, List.of(new byte[100]));
+            run.work();
+            assertThat(run.abandoned).isEqualTo(1);
         }
         assertThat(disk.list()).contains("snap-000000000000000a");
     }
@@ -332,40 +332,40 @@ final class DurableStoreTest {
     @Test
     void damagedRecordFailsTheStoreAndIsNotDelivered() throws InterruptedException {
         SimulatedDisk disk = new SimulatedDisk();
-        StoreLife life = withTenRecords(disk);
+        StoreIncarnation run = withTenRecords(disk);
         List<Optional<List<LogRecord>>> read = new ArrayList<>();
         disk.flip("seg-0000000000000001", 50_000, 1);
 
-        life.store.readRecords(1, 10, Long.MAX_VALUE, read::add);
-        life.work();
+        run.store.readRecords(1, 10, Long.MAX_VALUE, read::add);
+        run.work();
 
-        assertThat(life.failure).isInstanceOf(CorruptStorageException.class);
+        assertThat(run.failure).isInstanceOf(CorruptStorageException.class);
         assertThat(read).isEmpty();
     }
 
     @Test
     void processThatCanStartNoThreadKeepsTheLogInsteadOfASnapshot() throws InterruptedException {
-        StoreLife life = new StoreLife(new SimulatedDisk());
-        life.lacksThreads = true;
-        life.live();
-        assertThat(life.failure).isNull();
-        assertThat(life.abandoned).isEqualTo(1);
+        StoreIncarnation run = new StoreIncarnation(new SimulatedDisk());
+        run.lacksThreads = true;
+        run.live();
+        assertThat(run.failure).isNull();
+        assertThat(run.abandoned).isEqualTo(1);
     }
 
     /** Otherwise a crash in between would let the member refuse the configuration of the present members. */
     @Test
     void changeOfTheMembersIsNotedBeforeItsRecordIsDurable() throws InterruptedException {
         SimulatedDisk disk = new SimulatedDisk();
-        StoreLife life = new StoreLife(disk);
-        life.store.open(life);
-        life.store.persistPromise(1, new EpochPromise(1, 2, 1, true));
-        life.work();
-        assertThat(life.common.list()).doesNotContain("members-changed");
+        StoreIncarnation run = new StoreIncarnation(disk);
+        run.store.open(run);
+        run.store.persistPromise(1, new EpochPromise(1, 2, 1, true));
+        run.work();
+        assertThat(run.common.list()).doesNotContain("members-changed");
         disk.failForceWhen(() -> true);
-        life.store.append(1, List.of(new LogRecord(1, 1, 0, RecordType.MEMBERS, new byte[0])));
-        life.work();
-        assertThat(life.failure).isNotNull();
-        assertThat(life.common.list()).contains("members-changed");
+        run.store.append(1, List.of(new LogRecord(1, 1, 0, RecordType.MEMBERS, new byte[0])));
+        run.work();
+        assertThat(run.failure).isNotNull();
+        assertThat(run.common.list()).contains("members-changed");
     }
 
     /** Its configuration may still name itself only. */
@@ -379,7 +379,7 @@ final class DurableStoreTest {
         try (MemberStorage storage = recovery.open().storage()) {
             assertThat(storage.mayVote()).isTrue();
             directory.noteMembersChanged();
-            storage.condemn("the test says so");
+            storage.invalidate("the test says so");
         }
         try (MemberStorage storage = recovery.open().storage()) {
             assertThat(storage.mayVote()).isFalse();
@@ -433,21 +433,21 @@ final class DurableStoreTest {
     @Test
     void damagedFilesOfTheLastVoterAreNotSetAside() throws IOException, InterruptedException {
         SimulatedDisk disk = new SimulatedDisk();
-        StoreLife life = new StoreLife(disk);
-        life.store.open(life);
-        life.store.persistPromise(1, new EpochPromise(1, 2, 1, true));
+        StoreIncarnation run = new StoreIncarnation(disk);
+        run.store.open(run);
+        run.store.persistPromise(1, new EpochPromise(1, 2, 1, true));
         List<LogRecord> two = members(LogPoint.GENESIS, 1, 2);
-        life.store.append(1, two);
-        life.work();
-        assertThat(life.common.list()).doesNotContain("votes-alone-1");
-        life.store.append(1, members(two.get(two.size() - 1).point(), 1));
-        life.work();
-        assertThat(life.common.list()).contains("votes-alone-1");
-        life.store.condemn("the test says so");
-        life.store.close();
-        life.work();
-        life.directory.close();
-        StoreLife next = new StoreLife(disk, life.common);
+        run.store.append(1, two);
+        run.work();
+        assertThat(run.common.list()).doesNotContain("votes-alone-1");
+        run.store.append(1, members(two.get(two.size() - 1).point(), 1));
+        run.work();
+        assertThat(run.common.list()).contains("votes-alone-1");
+        run.store.invalidate("the test says so");
+        run.store.close();
+        run.work();
+        run.directory.close();
+        StoreIncarnation next = new StoreIncarnation(disk, run.common);
         next.store.open(next);
         next.work();
         assertThat(next.failure).hasMessageContaining("No other member has a copy");
@@ -456,14 +456,14 @@ final class DurableStoreTest {
     /** A member that copies the log gets many records at once. */
     @Test
     void newestListDecidesWhetherThereIsOneVoter() throws InterruptedException {
-        StoreLife life = new StoreLife(new SimulatedDisk());
-        life.store.open(life);
-        life.store.persistPromise(1, new EpochPromise(1, 2, 1, true));
+        StoreIncarnation run = new StoreIncarnation(new SimulatedDisk());
+        run.store.open(run);
+        run.store.persistPromise(1, new EpochPromise(1, 2, 1, true));
         List<LogRecord> alone = members(LogPoint.GENESIS, 1);
-        life.store.append(1, alone);
-        life.store.append(1, members(alone.get(alone.size() - 1).point(), 1, 2));
-        life.work();
-        assertThat(life.common.list()).doesNotContain("votes-alone-1");
+        run.store.append(1, alone);
+        run.store.append(1, members(alone.get(alone.size() - 1).point(), 1, 2));
+        run.work();
+        assertThat(run.common.list()).doesNotContain("votes-alone-1");
     }
 
     private static List<LogRecord> members(LogPoint before, Integer... voters) {
@@ -492,18 +492,18 @@ final class DurableStoreTest {
 
     @Test
     void storageThatHasNothingElseToStoreSaysSoBeforeItTellsWhatIsDurable() throws InterruptedException {
-        StoreLife life = new StoreLife(new SimulatedDisk());
-        life.store.open(life);
-        life.work();
-        life.store.persistPromise(1, new EpochPromise(1, 2, 1, true));
-        life.store.append(1, life.records(10));
-        life.work();
-        life.store.append(1, life.records(5));
-        life.store.truncate(1, 12);
-        life.work();
-        life.store.close();
-        life.work();
+        StoreIncarnation run = new StoreIncarnation(new SimulatedDisk());
+        run.store.open(run);
+        run.work();
+        run.store.persistPromise(1, new EpochPromise(1, 2, 1, true));
+        run.store.append(1, run.records(10));
+        run.work();
+        run.store.append(1, run.records(5));
+        run.store.truncate(1, 12);
+        run.work();
+        run.store.close();
+        run.work();
 
-        assertThat(life.told).containsExactly(true, false);
+        assertThat(run.told).containsExactly(true, false);
     }
 }

@@ -57,7 +57,7 @@ class MemberRoundTest {
         slot.start(settings, id -> new Failing(), store -> store, () -> {});
         Member member = slot.member().orElseThrow();
         assertThat(member.runOnce(() -> asked.add("before sending"))).isTrue();
-        assertThat(member.life()).isEqualTo(Lifecycle.HALTED);
+        assertThat(member.lifecycle()).isEqualTo(Lifecycle.HALTED);
         assertThat(asked).containsExactly("gather", "poll", "shutdown", "before sending", "flush");
     }
 }

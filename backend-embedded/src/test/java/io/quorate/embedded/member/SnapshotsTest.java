@@ -173,7 +173,7 @@ class SnapshotsTest {
     }
 
     @Test
-    void hasNoPartsOfAnEarlierLife() {
+    void hasNoPartsOfAnEarlierRun() {
         store.open(listener);
         store.addToSnapshot(new LogPoint(1, 1, 1), 77, List.of(new byte[100]));
         store.close();

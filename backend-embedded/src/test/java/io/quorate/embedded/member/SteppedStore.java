@@ -275,8 +275,8 @@ public final class SteppedStore implements MemberStore {
     }
 
     @Override
-    public void condemn(String reason) {
-        store.condemn(reason);
+    public void invalidate(String reason) {
+        store.invalidate(reason);
     }
 
     @Override

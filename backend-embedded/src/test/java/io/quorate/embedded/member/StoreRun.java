@@ -147,7 +147,7 @@ final class StoreRun implements MemberStore.Listener, DurableStore.Runner {
 
     void run() throws InterruptedException {
         begin();
-        for (int life = 0; life < LIVES; life++) {
+        for (int incarnation = 0; incarnation < LIVES; incarnation++) {
             live();
             require(!wrongContent, "a snapshot has other chunks than its parts had");
             disk = random.nextInt(3) == 0 ? disk.afterProcessDeath() : disk.afterPowerCut(random.nextLong());

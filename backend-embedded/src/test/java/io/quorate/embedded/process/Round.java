@@ -258,7 +258,7 @@ final class Round {
 
     private void judgeWatches(Oracle oracle) {
         WatchChecks checks = new WatchChecks(oracle);
-        ensemble.lives().forEach(life -> checks.check(life.name(), life.lines()));
+        ensemble.lives().forEach(incarnation -> checks.check(incarnation.name(), incarnation.lines()));
         addAll(checks.violations());
         events.put("batches of watches", checks.batches());
     }
@@ -269,7 +269,8 @@ final class Round {
         checks.checkGuarded(guarded);
         checks.checkAlone("N8", guarded.stream().map(GuardedWrite::held).toList());
         List<Held> terms = new ArrayList<>();
-        ensemble.lives().forEach(life -> terms.addAll(checks.checkTerms(life.name(), life.lines())));
+        ensemble.lives()
+                .forEach(incarnation -> terms.addAll(checks.checkTerms(incarnation.name(), incarnation.lines())));
         checks.checkAlone("N9", terms);
         addAll(checks.violations());
         events.put("guarded writes under the lock", (long) guarded.size());
@@ -288,24 +289,24 @@ final class Round {
         ConfigChecks checks = new ConfigChecks(committed.oracle());
         return ensemble.lives().stream()
                 .filter(this::isAlive)
-                .allMatch(life -> checks.check(life.name(), life.lines()) >= lastPublished());
+                .allMatch(incarnation -> checks.check(incarnation.name(), incarnation.lines()) >= lastPublished());
     }
 
     private long lastPublished() {
         return workload.published().stream().mapToLong(Long::longValue).max().orElse(0);
     }
 
-    private boolean isAlive(RunningMember life) {
-        return ensemble.member(life.id()).filter(life::equals).isPresent();
+    private boolean isAlive(RunningMember incarnation) {
+        return ensemble.member(incarnation.id()).filter(incarnation::equals).isPresent();
     }
 
     /** Checks that every watcher finally shows the last configuration. */
     private void judgeConfiguration() throws IOException, InterruptedException {
         ConfigChecks checks = new ConfigChecks(committed.oracle());
-        ensemble.lives().forEach(life -> {
-            long last = checks.check(life.name(), life.lines());
-            if (isAlive(life)) {
-                checks.checkLast(life.name(), last, lastPublished());
+        ensemble.lives().forEach(incarnation -> {
+            long last = checks.check(incarnation.name(), incarnation.lines());
+            if (isAlive(incarnation)) {
+                checks.checkLast(incarnation.name(), last, lastPublished());
             }
         });
         addAll(checks.violations());

@@ -56,7 +56,7 @@ final class SharedEventLoopTest {
     private final Ticker ticker =
             () -> stoppedAt.get() != 0 ? stoppedAt.get() : Ticker.system().nanos();
     private final EnsembleLoop loop =
-            new EnsembleLoop("event loop-test-loop", new Work(), TimeUnit.MILLISECONDS.toNanos(5), ticker::nanos);
+            new EnsembleLoop("event-loop-test-loop", new Work(), TimeUnit.MILLISECONDS.toNanos(5), ticker::nanos);
     private final Timers timers = new Timers(ticker, loop::wakeBy);
     private final EventLoopThreads threads = new EventLoopThreads(timers, loop, 1);
     private final ClosableEventLoop eventLoop = threads.open("event loop");

@@ -249,12 +249,12 @@ public final class ClientProcess {
     /** Breaks each connection of the present session, until it is restored. */
     public void cut() {
         trace("is cut off");
-        interfere(message -> Interference.Fate.BREAKS_CONNECTION);
+        interfere(message -> Interference.Delivery.BREAKS_CONNECTION);
     }
 
     void hang() {
         trace("hangs");
-        interfere(message -> Interference.Fate.IS_LOST);
+        interfere(message -> Interference.Delivery.IS_LOST);
     }
 
     /** Restores the connection between the session and the members. */

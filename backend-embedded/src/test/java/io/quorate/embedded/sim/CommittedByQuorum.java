@@ -11,7 +11,7 @@ import java.util.Set;
 final class CommittedByQuorum extends Property {
 
     /** A record that is on no quorum of a list that the leader has written. */
-    private record Doubt(ObservedMember leader, long life, LogRecord record) {}
+    private record Doubt(ObservedMember leader, long incarnation, LogRecord record) {}
 
     private final Holders holders;
     private final List<Doubt> doubtful = new ArrayList<>();
@@ -23,7 +23,7 @@ final class CommittedByQuorum extends Property {
     @Override
     void onCommitted(ObservedMember leader, LogRecord record) {
         if (!isOnQuorum(record, holders.voters()) && !isOnQuorum(record, holders.votersIn(leader, Long.MAX_VALUE))) {
-            doubtful.add(new Doubt(leader, leader.life(), record));
+            doubtful.add(new Doubt(leader, leader.incarnation(), record));
         }
     }
 
@@ -39,7 +39,8 @@ final class CommittedByQuorum extends Property {
         for (Doubt doubt : own) {
             LogRecord record = doubt.record();
             require(
-                    doubt.life() != node.life() || isOnQuorum(record, holders.votersIn(node, Long.MAX_VALUE)),
+                    doubt.incarnation() != node.incarnation()
+                            || isOnQuorum(record, holders.votersIn(node, Long.MAX_VALUE)),
                     () -> record + " is committed by member " + node.id() + " on "
                             + holders.of(record.index(), holders.voters()) + " disks of " + holders.voters());
         }

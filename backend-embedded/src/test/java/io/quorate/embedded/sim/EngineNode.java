@@ -49,7 +49,7 @@ final class EngineNode implements ObservedMember {
     private boolean mayHalt;
     private boolean healed;
     private boolean diskMayFail;
-    private long life;
+    private long incarnation;
     private boolean paused;
     private boolean runPlanned;
     private long applied;
@@ -76,8 +76,8 @@ final class EngineNode implements ObservedMember {
     }
 
     @Override
-    public long life() {
-        return life;
+    public long incarnation() {
+        return incarnation;
     }
 
     @Override
@@ -117,7 +117,8 @@ final class EngineNode implements ObservedMember {
     @Override
     public boolean hasPeer() {
         Member present = member;
-        return present != null && (present.life() == Lifecycle.RUNNING || present.life() == Lifecycle.STOPPING);
+        return present != null
+                && (present.lifecycle() == Lifecycle.RUNNING || present.lifecycle() == Lifecycle.STOPPING);
     }
 
     @Override
@@ -143,7 +144,7 @@ final class EngineNode implements ObservedMember {
     // Life.
 
     void start() {
-        life++;
+        incarnation++;
         state = null;
         applied = 0;
         commitSeen = 0;
@@ -162,7 +163,7 @@ final class EngineNode implements ObservedMember {
                 world::nextIncarnation,
                 disk.image(),
                 disk.interrupted(),
-                new Surroundings(life));
+                new Surroundings(incarnation));
         recovered = false;
         store = opened;
         MemberSettings settings = world.settings(this, clock);
@@ -181,7 +182,7 @@ final class EngineNode implements ObservedMember {
         }
         world.died(this, powerCut, store().isBusy(), store().isRewriting(), state == null);
         member = null;
-        life++;
+        incarnation++;
         paused = false;
         effectsUntilDeath = -1;
         SteppedStore.Interrupted now =
@@ -221,7 +222,7 @@ final class EngineNode implements ObservedMember {
         world.trace(this, "stopped");
         world.checkReleased(this, released);
         member = null;
-        life++;
+        incarnation++;
         paused = false;
         // A storage that fails during the stop has the same effect as one that failed before.
         noteInterrupted(ending.left());
@@ -281,8 +282,8 @@ final class EngineNode implements ObservedMember {
         if (member == null || paused) {
             return;
         }
-        long mine = life;
-        for (int i = 0; i < RUNS_AT_ONCE && mine == life && member != null; i++) {
+        long mine = incarnation;
+        for (int i = 0; i < RUNS_AT_ONCE && mine == incarnation && member != null; i++) {
             if (!step("run", this::runMember)) {
                 return;
             }
@@ -349,7 +350,7 @@ final class EngineNode implements ObservedMember {
     private void observe() {
         Member running = member();
         world.throwPending();
-        if (running.life() == Lifecycle.HALTED) {
+        if (running.lifecycle() == Lifecycle.HALTED) {
             boolean replaced = world.halted(this, mayHalt, String.valueOf(running.failure()));
             observeHalting(running);
             ended(true);
@@ -358,7 +359,7 @@ final class EngineNode implements ObservedMember {
             }
             return;
         }
-        if (running.life() == Lifecycle.STOPPED) {
+        if (running.lifecycle() == Lifecycle.STOPPED) {
             ended(false);
             return;
         }
@@ -366,7 +367,7 @@ final class EngineNode implements ObservedMember {
             servingVersion = running.serving().version();
             world.membersChanged();
         }
-        if (!hasPeer() || running.life() == Lifecycle.CLOSING) {
+        if (!hasPeer() || running.lifecycle() == Lifecycle.CLOSING) {
             return;
         }
         observeRole();
@@ -430,10 +431,10 @@ final class EngineNode implements ObservedMember {
 
     /** The environment of the storage. */
     private final class Surroundings implements SteppedStore.Surroundings {
-        private final long ofLife;
+        private final long ofRun;
 
-        Surroundings(long ofLife) {
-            this.ofLife = ofLife;
+        Surroundings(long ofRun) {
+            this.ofRun = ofRun;
         }
 
         @Override
@@ -448,7 +449,7 @@ final class EngineNode implements ObservedMember {
 
         private void after(long delay, Runnable end) {
             world.timeline().after(delay, () -> {
-                if (life == ofLife) {
+                if (incarnation == ofRun) {
                     end.run();
                     world.throwPending();
                 }

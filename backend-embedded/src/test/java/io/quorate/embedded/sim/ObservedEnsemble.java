@@ -107,7 +107,7 @@ abstract class ObservedEnsemble<N extends ObservedMember> {
     final ZabConfig config(N node, int maxUncommitted) {
         return new ZabConfig(
                 node.id(),
-                node.life(),
+                node.incarnation(),
                 initial,
                 times.heartbeat(),
                 times.election(),

@@ -11,7 +11,7 @@ interface ObservedMember {
     int id();
 
     /** Returns a number that changes with each start. */
-    long life();
+    long incarnation();
 
     /** Returns the newest format that its present release knows. */
     int format();

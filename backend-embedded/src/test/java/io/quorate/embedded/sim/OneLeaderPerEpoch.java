@@ -12,7 +12,7 @@ final class OneLeaderPerEpoch extends Property {
 
     @Override
     void onProposed(ObservedMember leader, List<LogRecord> records) {
-        long identity = leader.life() * 1000 + leader.id();
+        long identity = leader.incarnation() * 1000 + leader.id();
         Long first = leaders.putIfAbsent(records.get(records.size() - 1).epoch(), identity);
         require(
                 first == null || first == identity,

@@ -39,7 +39,7 @@ enum ProtocolBug {
             "} else if (false) {"),
     /** E2: members vote for a candidate that cannot hear them. */
     ONE_WAY_CONTACT_SUFFICES(
-            Source.LOOKING, "return peer.hasHeardOf(member) && hearsMe;", "return peer.hasHeardOf(member);"),
+            Source.LOOKING, "return peer.hasHeardOf(member) && hearsThisMember;", "return peer.hasHeardOf(member);"),
     /** E2: a member is a candidate although no quorum can follow it. */
     STANDS_WITHOUT_QUORUM(Source.LOOKING, "voter && isInContactWithQuorum(own)", "voter"),
     /** D2: a new leader reuses the last epoch. */

@@ -32,12 +32,12 @@ final class SimNetwork implements Links {
         final Channel up;
         final Channel down;
 
-        Connection(long id, int low, int high, long lowLife, long highLife) {
+        Connection(long id, int low, int high, long lowRun, long highRun) {
             this.id = id;
             this.low = low;
             this.high = high;
-            this.up = new Channel(low, high, highLife);
-            this.down = new Channel(high, low, lowLife);
+            this.up = new Channel(low, high, highRun);
+            this.down = new Channel(high, low, lowRun);
         }
 
         Channel from(int node) {
@@ -53,15 +53,15 @@ final class SimNetwork implements Links {
     private static final class Channel {
         final int from;
         final int to;
-        final long receiverLife;
+        final long receiverRun;
         final ArrayDeque<Event> stalled = new ArrayDeque<>();
         boolean open = true;
         long lastArrival;
 
-        Channel(int from, int to, long receiverLife) {
+        Channel(int from, int to, long receiverRun) {
             this.from = from;
             this.to = to;
-            this.receiverLife = receiverLife;
+            this.receiverRun = receiverRun;
         }
     }
 
@@ -112,7 +112,7 @@ final class SimNetwork implements Links {
             old.up.open = false;
             old.down.open = false;
         }
-        Connection fresh = new Connection(++lastId, low, high, nodes[low].life(), nodes[high].life());
+        Connection fresh = new Connection(++lastId, low, high, nodes[low].incarnation(), nodes[high].incarnation());
         newest[low][high] = fresh;
         byId.put(fresh.id, fresh);
         transmit(fresh.up, new Event.ConnectionUp(nodes[low].id(), fresh.id));
@@ -153,7 +153,7 @@ final class SimNetwork implements Links {
 
     private void deliver(Channel channel, Event event) {
         SimNode receiver = nodes[channel.to];
-        if (receiver.life() != channel.receiverLife) {
+        if (receiver.incarnation() != channel.receiverRun) {
             return;
         }
         if (event instanceof Event.ConnectionDown down) {
@@ -185,9 +185,9 @@ final class SimNetwork implements Links {
 
     private void loseEnd(Connection c, int end, int peer) {
         Channel outgoing = c.from(end);
-        long life = nodes[end].life();
+        long incarnation = nodes[end].incarnation();
         timeline.after(pace.noticeDelay(), () -> {
-            if (outgoing.open && nodes[end].life() == life) {
+            if (outgoing.open && nodes[end].incarnation() == incarnation) {
                 outgoing.open = false;
                 nodes[end].deliver(new Event.ConnectionDown(nodes[peer].id(), c.id));
                 dialLater(c.low, c.high);

@@ -45,7 +45,7 @@ final class SimNode implements Effects, ObservedMember {
     private final List<Event> backlog = new ArrayList<>();
 
     private @Nullable ZabPeer peer;
-    private long life;
+    private long incarnation;
     private int format = ZabConfig.OLDEST_FORMAT;
     private boolean paused;
     private int effectsUntilCrash = -1;
@@ -79,8 +79,8 @@ final class SimNode implements Effects, ObservedMember {
     }
 
     @Override
-    public long life() {
-        return life;
+    public long incarnation() {
+        return incarnation;
     }
 
     @Override
@@ -133,7 +133,7 @@ final class SimNode implements Effects, ObservedMember {
     // Life.
 
     void start() {
-        life++;
+        incarnation++;
         newestGeneration = 0;
         haltReason = null;
         format = world.formatOf(this);
@@ -154,7 +154,7 @@ final class SimNode implements Effects, ObservedMember {
         world.trace(this, "crash");
         world.died(this);
         peer = null;
-        life++;
+        incarnation++;
         paused = false;
         backlog.clear();
         effectsUntilCrash = -1;

@@ -87,7 +87,7 @@ enum SourceBug {
             Check.CRASHES_OF_A_BUSY_STORAGE,
             "log/MemberStorage.java",
             "snapshots.put(writer); snapshots.noteVerified(snapshot); log.restartAfter(snapshot);",
-            "snapshots.put(writer); metaStore.write(meta().withLog(snapshot.lastIndex(), Unfinished.NOTHING));"
+            "snapshots.put(writer); metaStore.write(meta().withLog(snapshot.lastIndex(), UnfinishedChange.NOTHING));"
                     + " snapshots.noteVerified(snapshot); log.restartAfter(snapshot);"),
     /** A record whose quorum needs an admitted member waits for the next write. */
     ADMISSION_COMMITS_NOTHING(
@@ -139,18 +139,18 @@ enum SourceBug {
     TRUNCATION_IS_NOT_ANNOUNCED(
             Check.SCENARIOS,
             Source.STORAGE,
-            "write(meta().withLog(index, new Unfinished(Unfinished.Kind.TRUNCATION, index)));",
-            "write(meta().withLog(Math.min(index, meta().mark()), Unfinished.NOTHING));"),
+            "write(meta().withLog(index, new UnfinishedChange(UnfinishedChange.Kind.TRUNCATION, index)));",
+            "write(meta().withLog(Math.min(index, meta().mark()), UnfinishedChange.NOTHING));"),
     /** A truncation removes records that a snapshot contains. */
     TRUNCATION_GOES_BELOW_A_SNAPSHOT(
             Check.SCENARIOS, Source.STORAGE, "if (index < snapshots.newestIndex()) {", "if (false) {"),
     /** The storage ignores wrong checksums. */
     CHECKSUMS_ARE_IGNORED(
             Check.SCENARIOS,
-            "log/RecordCodec.java",
+            "log/LogRecordCodec.java",
             "&& bytes.getInt(CHECKED_PREFIX) == crcOf(bytes, 0, CHECKED_PREFIX)",
             "",
-            "log/RecordCodec.java",
+            "log/LogRecordCodec.java",
             "|| bytes.getInt(4) != crcOf(bytes, PREFIX, extent - PREFIX) || !Sectors.isZero(bytes, extent, end)",
             ""),
     /** An intact record is accepted at any position. */
@@ -198,12 +198,12 @@ enum SourceBug {
             "return newestIndex();"),
     /** A snapshot gets its name before its content is durable. */
     SNAPSHOT_IS_NOT_FORCED(
-            Check.SCENARIOS, "log/SnapshotWriter.java", "file.force(true); file.close();", "file.close();"),
+            Check.SCENARIOS, "log/SnapshotFileWriter.java", "file.force(true); file.close();", "file.close();"),
     /** An interrupted installation looks like damage. */
     INSTALLATION_IS_NOT_ANNOUNCED(
             Check.SCENARIOS,
             Source.STORAGE,
-            "write(meta().withLog(meta().mark(), new Unfinished(Unfinished.Kind.INSTALLATION, snapshot.lastIndex())));",
+            "write(meta().withLog(meta().mark(), new UnfinishedChange(UnfinishedChange.Kind.INSTALLATION, snapshot.lastIndex())));",
             ""),
 
     // ---- the replicated state
@@ -310,13 +310,16 @@ enum SourceBug {
     LEADER_BY_HEARSAY(
             Check.ELECTION,
             "zab/Looking.java",
-            "if (!saysItLeads(leader) || !isBacked(leader)) { return false; } if (heardFrom",
+            "if (!claimsToLead(leader) || !isBacked(leader)) { return false; } if (heardFrom",
             "if (heardFrom[leader] != null && heardFrom"),
     /** Answers to earlier rounds confirm a new one, so a replaced leader serves stale reads. */
     OLD_ANSWERS_CONFIRM(Check.PROTOCOL, "zab/Learners.java", "learner.heardRound >= round", "learner.heardRound > 0"),
     /** A session's read misses a write that a follower has committed before the leader. */
     READ_AT_THE_COMMIT_INDEX(
-            Check.LEADERSHIP, "member/Leadership.java", "member.peer().readIndex()", "member.peer().commitIndex()"),
+            Check.LEADERSHIP,
+            "member/LeaderProcessor.java",
+            "member.peer().readIndex()",
+            "member.peer().commitIndex()"),
     /** A follower gets no commit although its own copy is late, and waits for its disk. */
     SLOW_FOLLOWER_GETS_NO_COMMIT(
             Check.FOLLOWER_COMMIT,

@@ -19,20 +19,22 @@ class ConnectionFailuresTest {
         assertThat(reasons.isNew(2, ConnectionFailures.kind(second))).isTrue();
         assertThat(reasons.isNew(1, ConnectionFailures.kind(new RefusedException(Refusal.PROOF, 1, "why"))))
                 .isTrue();
-        assertThat(reasons.isNew(1, ConnectionFailures.kind(new IOException("any")))).isTrue();
+        assertThat(reasons.isNew(1, ConnectionFailures.kind(new IOException("any"))))
+                .isTrue();
     }
 
     @Test
     void obstaclesDisappearWhenTheyAreCorrected() {
-        assertThat(reasons.obstacles(member -> true)).isEmpty();
+        assertThat(reasons.misconfigurations(member -> true)).isEmpty();
         reasons.obstructs(3, "it has another key");
         reasons.obstructs(1, "it is another member");
-        assertThat(reasons.obstacles(member -> true))
+        assertThat(reasons.misconfigurations(member -> true))
                 .contains(
                         "cannot connect to member 1: it is another member; cannot connect to member 3: it has another key");
         reasons.isAway(1, "host:1: Connection refused");
         assertThat(reasons.failures()).contains("cannot connect to member 1: host:1: Connection refused");
-        assertThat(reasons.obstacles(member -> true)).contains("cannot connect to member 3: it has another key");
+        assertThat(reasons.misconfigurations(member -> true))
+                .contains("cannot connect to member 3: it has another key");
     }
 
     @Test

@@ -230,9 +230,9 @@ class HandshakeTest {
     }
 
     @Test
-    void probeReturnsTheStanding() throws Exception {
-        for (BootstrapStatus standing : BootstrapStatus.values()) {
-            Handshake.Self asked = new Handshake.Self(CLUSTER, 1, 1, MEMBERS, () -> standing);
+    void probeReturnsTheBootstrapStatus() throws Exception {
+        for (BootstrapStatus bootstrapStatus : BootstrapStatus.values()) {
+            Handshake.Self asked = new Handshake.Self(CLUSTER, 1, 1, MEMBERS, () -> bootstrapStatus);
             Ends ends = meet(
                     member(self(2), key(1)),
                     member(asked, key(1)),
@@ -240,7 +240,8 @@ class HandshakeTest {
                     Handshake.Purpose.PROBE,
                     member -> true,
                     peer -> null);
-            assertThat(((Handshake.Established) ends.dialer()).standing()).isEqualTo(standing);
+            assertThat(((Handshake.Established) ends.dialer()).bootstrapStatus())
+                    .isEqualTo(bootstrapStatus);
             assertThat(ends.acceptor()).isNull();
         }
     }

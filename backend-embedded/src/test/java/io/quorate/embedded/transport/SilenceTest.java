@@ -113,7 +113,7 @@ class SilenceTest {
             members.put(3, new PeerAddress(second.getInetAddress().getHostAddress(), second.getLocalPort()));
             TcpNetwork network = new TcpNetwork(TcpNode.settings(2, 1, members, ENDLESS));
             assertThat(network.bind()).isPositive();
-            network.probeAll(true, standing -> {});
+            network.probeAll(true, bootstrapStatus -> {});
             try (Socket probed = first.accept();
                     network) {
                 assertThat(probed.getInputStream().read()).isNotNegative();

@@ -240,9 +240,9 @@ class TcpNetworkTest {
                 TcpNode two = new TcpNode(2, 5, members, SILENCE)) {
             long first = one.awaitConnected();
             assertThat(two.awaitConnected()).isPositive();
-            for (long life : new long[] {4, 6}) {
+            for (long incarnation : new long[] {4, 6}) {
                 long before = one.network.refusedConnections();
-                try (TcpNode second = new TcpNode(2, life, elsewhere, SILENCE)) {
+                try (TcpNode second = new TcpNode(2, incarnation, elsewhere, SILENCE)) {
                     await().atMost(TcpNode.LIMIT).until(() -> one.network.refusedConnections() >= before + 3);
                     assertThat(second.take()).isEmpty();
                     assertThat(second.network.alert())

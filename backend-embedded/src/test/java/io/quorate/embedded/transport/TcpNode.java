@@ -79,7 +79,7 @@ final class TcpNode implements AutoCloseable {
                 settings.members(),
                 settings.security(),
                 settings.silence(),
-                settings.standing(),
+                settings.bootstrapStatus(),
                 settings.random(),
                 clock,
                 settings.driving(),

@@ -220,7 +220,8 @@ class TcpTransportTest {
         PeerAddress target = Objects.requireNonNull(members.get(1));
         try (TcpNode one = node(1, members, SILENCE);
                 Socket member = new Socket(target.host(), target.port())) {
-            Handshake.Self self = new Handshake.Self(TcpNode.CLUSTER, 2, 1, TcpNode.book(1, 2), () -> BootstrapStatus.NEW);
+            Handshake.Self self =
+                    new Handshake.Self(TcpNode.CLUSTER, 2, 1, TcpNode.book(1, 2), () -> BootstrapStatus.NEW);
             List<Socket> strangers = new ArrayList<>();
             InputStream slow = new Slow(member.getInputStream(), () -> {
                 // An answer shows that the port has received the greeting.

@@ -57,7 +57,8 @@ final class BatchTest {
                 List.of(),
                 List.of(update("/a", ANY), create("/b", CreateMode.PERSISTENT), update("/a", 0))));
         // It was judged on the last proposal, and is true when that is applied.
-        assertThat(verdict).isEqualTo(new ValidationResult.Answer(2, new Result.Failed(Result.Reason.UNEXPECTED_REVISION, 2)));
+        assertThat(verdict)
+                .isEqualTo(new ValidationResult.Answer(2, new Result.Failed(Result.Reason.UNEXPECTED_REVISION, 2)));
         assertThat(run(1, new TreeOp.Check("/a", 0))).isEqualTo(Result.Done.INSTANCE);
         assertThat(leader.state.nodes()).isEqualTo(2);
     }

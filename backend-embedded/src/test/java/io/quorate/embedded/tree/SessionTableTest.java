@@ -30,7 +30,8 @@ class SessionTableTest {
             if (random.nextInt(1 + operation / 20) == 0) {
                 acknowledged += random.nextInt(operation - acknowledged);
             }
-            ValidationResult.Answer answer = new ValidationResult.Answer(7L * operation, RESULTS.get(random.nextInt(RESULTS.size())));
+            ValidationResult.Answer answer =
+                    new ValidationResult.Answer(7L * operation, RESULTS.get(random.nextInt(RESULTS.size())));
             answers.add(answer);
             table.remember(session, operation, acknowledged, answer.index(), answer.result());
 

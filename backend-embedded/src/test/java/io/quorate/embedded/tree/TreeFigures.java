@@ -175,7 +175,8 @@ final class TreeFigures {
         WatchRegistry registry = new WatchRegistry();
         long[] delivered = new long[1];
         for (int i = 0; i < 100_000; i++) {
-            registry.add(new RegisteredWatch(i, Key.of("/watched"), Watch.Scope.SUBTREE, (changes, index) -> delivered[0]++));
+            registry.add(new RegisteredWatch(
+                    i, Key.of("/watched"), Watch.Scope.SUBTREE, (changes, index) -> delivered[0]++));
         }
         for (int round = 0; round < 3; round++) {
             long elsewhere = dispatch(registry, "/elsewhere/x", 1_000_000);

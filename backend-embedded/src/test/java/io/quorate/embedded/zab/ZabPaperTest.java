@@ -38,8 +38,8 @@ class ZabPaperTest {
     void followerCountsForOneLeaderInAnEpoch() {
         Bench other = Bench.follower(Bench.disk(4, 2, 9, 1, 1)).receive(3, new Message.LeaderInfo(4, 9));
         assertThat(other.effects.sent(Message.AckEpoch.class)).hasSize(1).noneMatch(Message.AckEpoch::counted);
-        Bench earlierLife = Bench.follower(Bench.disk(4, 3, 8, 1, 1)).receive(3, new Message.LeaderInfo(4, 9));
-        assertThat(earlierLife.effects.sent(Message.AckEpoch.class)).hasSize(1).noneMatch(Message.AckEpoch::counted);
+        Bench earlierRun = Bench.follower(Bench.disk(4, 3, 8, 1, 1)).receive(3, new Message.LeaderInfo(4, 9));
+        assertThat(earlierRun.effects.sent(Message.AckEpoch.class)).hasSize(1).noneMatch(Message.AckEpoch::counted);
         Bench same = Bench.follower(Bench.disk(4, 3, 9, 1, 1)).receive(3, new Message.LeaderInfo(4, 9));
         assertThat(same.effects.sent(Message.AckEpoch.class)).hasSize(1).allMatch(Message.AckEpoch::counted);
     }

@@ -29,7 +29,13 @@ final class EventWorkTest {
     private final ServedEnsemble ensemble = new PortServerTest.NoMembers();
     private final InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     private final MemberClients member = new MemberClients(
-            ensemble, PortSettings.DEFAULT, PortResources.of(ensemble), 1, any, new ClientFaults(), PendingConnections.LOOPBACK);
+            ensemble,
+            PortSettings.DEFAULT,
+            PortResources.of(ensemble),
+            1,
+            any,
+            new ClientFaults(),
+            PendingConnections.LOOPBACK);
     private final PortWatches watches = member.watches();
     private final Selector selector = Selector.open();
     private final ServerSocketChannel listener = ServerSocketChannel.open().bind(any);

@@ -31,7 +31,7 @@ final class Queues {
     }
 
     /** How long the first answer may take. */
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration FIRST_ANSWER_TIMEOUT = Duration.ofSeconds(30);
 
     private Queues() {}
 
@@ -62,7 +62,7 @@ final class Queues {
     /** Returns the first state of a watcher, and closes it. */
     static <T> SortedMap<String, T> read(Watcher<SortedMap<String, T>> watcher) throws InterruptedException {
         try (watcher) {
-            return watcher.await(PATIENCE);
+            return watcher.await(FIRST_ANSWER_TIMEOUT);
         }
     }
 }

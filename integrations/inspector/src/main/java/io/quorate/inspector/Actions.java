@@ -35,11 +35,11 @@ final class Actions {
 
     private final Quorate quorate;
 
-    private final StateCache observatory;
+    private final StateCache stateCache;
 
-    Actions(Quorate quorate, StateCache observatory) {
+    Actions(Quorate quorate, StateCache stateCache) {
         this.quorate = quorate;
-        this.observatory = observatory;
+        this.stateCache = stateCache;
     }
 
     /**
@@ -110,7 +110,7 @@ final class Actions {
 
     private String evict(Kind kind, String name, long token) throws InterruptedException {
         Optional<Contender> found = Optional.ofNullable(
-                        observatory.queues(kind).all().get(name))
+                        stateCache.queues(kind).all().get(name))
                 .stream()
                 .flatMap(queue -> queue.all().stream())
                 .filter(each -> each.token() == token)
@@ -160,7 +160,7 @@ final class Actions {
     private String end(String session) throws InterruptedException {
         SessionId id = new SessionId(Long.parseUnsignedLong(session, 16));
         quorate.context().awaitForever(() -> quorate.admin().endSession(id));
-        observatory.sessions.forget();
+        stateCache.sessions.forget();
         return "ended session " + session;
     }
 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class CachedQuery<T> {
 
     /** How long the first question waits for the backend. */
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration FIRST_ANSWER_TIMEOUT = Duration.ofSeconds(5);
 
     /** How long a failure keeps the next question from the backend. */
     private static final Duration RETRY = Duration.ofSeconds(1);
@@ -74,9 +74,9 @@ final class CachedQuery<T> {
             return;
         }
         try {
-            known = answer.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            known = answer.get(FIRST_ANSWER_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (TimeoutException e) {
-            throw new TimeoutExceededException("reading", PATIENCE, "the backend did not answer");
+            throw new TimeoutExceededException("reading", FIRST_ANSWER_TIMEOUT, "the backend did not answer");
         } catch (ExecutionException e) {
             throw new CompletionException(e.getCause());
         }

@@ -22,7 +22,7 @@ final class Configs extends Section<Configs.Config> {
     private static final Duration LONG = Duration.ofDays(1);
 
     private final Quorate quorate;
-    private final StateCache observatory;
+    private final StateCache stateCache;
     private @Nullable History last;
 
     /** A configuration and its instances at one moment. */
@@ -30,16 +30,16 @@ final class Configs extends Section<Configs.Config> {
 
     private record History(String name, long revision, CachedQuery<List<Publication>> publications) {}
 
-    Configs(Quorate quorate, StateCache observatory) {
-        super(observatory.configs, observatory.configInstances);
+    Configs(Quorate quorate, StateCache stateCache) {
+        super(stateCache.configs, stateCache.configInstances);
         this.quorate = quorate;
-        this.observatory = observatory;
+        this.stateCache = stateCache;
     }
 
     @Override
     Map<String, Config> all() {
-        SortedMap<String, Content> contents = observatory.configs.all();
-        SortedMap<String, List<Status.Instance>> instances = observatory.configInstances.all();
+        SortedMap<String, Content> contents = stateCache.configs.all();
+        SortedMap<String, List<Status.Instance>> instances = stateCache.configInstances.all();
         // Instances may wait for a configuration that was never published.
         TreeSet<String> names = new TreeSet<>(contents.keySet());
         names.addAll(instances.keySet());

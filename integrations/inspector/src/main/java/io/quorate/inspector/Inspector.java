@@ -30,13 +30,13 @@ public final class Inspector implements AutoCloseable {
 
     private final HttpServer server;
     private final RequestThreads threads = new RequestThreads();
-    private final StateCache observatory;
+    private final StateCache stateCache;
     private final Site site;
 
     private Inspector(HttpServer server, Quorate quorate, InspectorOptions options) {
         this.server = server;
-        this.observatory = new StateCache(quorate);
-        this.site = new Site(quorate, observatory, server.getAddress().getPort(), options.actions());
+        this.stateCache = new StateCache(quorate);
+        this.site = new Site(quorate, stateCache, server.getAddress().getPort(), options.actions());
     }
 
     /**
@@ -112,6 +112,6 @@ public final class Inspector implements AutoCloseable {
     public void close() {
         server.stop(0);
         threads.close();
-        observatory.close();
+        stateCache.close();
     }
 }

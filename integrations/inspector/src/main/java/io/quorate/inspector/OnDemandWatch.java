@@ -19,7 +19,7 @@ final class OnDemandWatch<T> {
     static final Duration UNUSED = Duration.ofSeconds(30);
 
     /** How long the first question waits for the backend. */
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration FIRST_ANSWER_TIMEOUT = Duration.ofSeconds(5);
 
     private final Supplier<Watcher<SortedMap<String, T>>> opener;
     private @Nullable Watcher<SortedMap<String, T>> watcher;
@@ -57,7 +57,7 @@ final class OnDemandWatch<T> {
      * @throws io.quorate.TimeoutExceededException if that takes too long
      */
     void await() throws InterruptedException {
-        SortedMap<String, T> unused = watcher().await(PATIENCE);
+        SortedMap<String, T> unused = watcher().await(FIRST_ANSWER_TIMEOUT);
     }
 
     /** Returns for how long the states may have been out of date. */

@@ -12,12 +12,12 @@ import java.util.Map;
 final class PageQueries {
 
     private final Map<String, Section<?>> sections;
-    private final StateCache observatory;
+    private final StateCache stateCache;
     private final boolean actions;
 
-    PageQueries(Quorate quorate, StateCache observatory, boolean actions) {
-        this.sections = Sections.of(quorate, observatory);
-        this.observatory = observatory;
+    PageQueries(Quorate quorate, StateCache stateCache, boolean actions) {
+        this.sections = Sections.of(quorate, stateCache);
+        this.stateCache = stateCache;
         this.actions = actions;
     }
 
@@ -45,7 +45,7 @@ final class PageQueries {
             }
         });
         answer.put("matches", matches);
-        answer.put("ageMillis", observatory.age().toMillis());
+        answer.put("ageMillis", stateCache.age().toMillis());
         answer.put("actions", actions);
         return answer;
     }

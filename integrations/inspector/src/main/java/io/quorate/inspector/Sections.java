@@ -30,18 +30,18 @@ final class Sections {
     private Sections() {}
 
     /** Returns the sections by the names that the page gives them. */
-    static Map<String, Section<?>> of(Quorate quorate, StateCache observatory) {
+    static Map<String, Section<?>> of(Quorate quorate, StateCache stateCache) {
         Map<String, Section<?>> sections = new LinkedHashMap<>();
         for (Kind kind : List.of(Kind.LOCK, Kind.READ_WRITE_LOCK, Kind.SEMAPHORE, Kind.LEADERSHIP)) {
-            sections.put(kind.name(), new Queues(observatory.queues(kind)));
+            sections.put(kind.name(), new Queues(stateCache.queues(kind)));
         }
-        sections.put(Kind.JOB.name(), new Jobs(observatory));
-        sections.put(Kind.SHARDS.name(), new Shards(observatory));
-        sections.put(Kind.GROUP.name(), new Groups(observatory));
-        sections.put(Kind.CIRCUIT_BREAKER.name(), new Breakers(observatory));
-        sections.put(Kind.CONFIG.name(), new Configs(quorate, observatory));
-        sections.put("MEMBERS", new Members(observatory));
-        sections.put("SESSIONS", new Sessions(observatory));
+        sections.put(Kind.JOB.name(), new Jobs(stateCache));
+        sections.put(Kind.SHARDS.name(), new Shards(stateCache));
+        sections.put(Kind.GROUP.name(), new Groups(stateCache));
+        sections.put(Kind.CIRCUIT_BREAKER.name(), new Breakers(stateCache));
+        sections.put(Kind.CONFIG.name(), new Configs(quorate, stateCache));
+        sections.put("MEMBERS", new Members(stateCache));
+        sections.put("SESSIONS", new Sessions(stateCache));
         return sections;
     }
 
@@ -92,20 +92,20 @@ final class Sections {
         /** How late a run may begin. */
         private static final Duration LATE = Duration.ofSeconds(10);
 
-        private final StateCache observatory;
+        private final StateCache stateCache;
 
         record Job(JobSnapshot state, QueueView instances) {}
 
-        Jobs(StateCache observatory) {
-            super(observatory.jobs, observatory.queues(Kind.JOB));
-            this.observatory = observatory;
+        Jobs(StateCache stateCache) {
+            super(stateCache.jobs, stateCache.queues(Kind.JOB));
+            this.stateCache = stateCache;
         }
 
         @Override
         Map<String, Job> all() {
-            Map<String, QueueView> turns = observatory.queues(Kind.JOB).all();
+            Map<String, QueueView> turns = stateCache.queues(Kind.JOB).all();
             Map<String, Job> all = new LinkedHashMap<>();
-            observatory
+            stateCache
                     .jobs
                     .all()
                     .forEach((name, job) ->
@@ -164,8 +164,8 @@ final class Sections {
 
     private static final class Shards extends Watched<ShardMap> {
 
-        Shards(StateCache observatory) {
-            super(observatory.shards);
+        Shards(StateCache stateCache) {
+            super(stateCache.shards);
         }
 
         private static List<Integer> unowned(ShardMap map) {
@@ -209,8 +209,8 @@ final class Sections {
 
     private static final class Groups extends Watched<GroupSnapshot> {
 
-        Groups(StateCache observatory) {
-            super(observatory.groups);
+        Groups(StateCache stateCache) {
+            super(stateCache.groups);
         }
 
         @Override
@@ -236,8 +236,8 @@ final class Sections {
 
     private static final class Breakers extends Watched<BreakerSnapshot> {
 
-        Breakers(StateCache observatory) {
-            super(observatory.breakers);
+        Breakers(StateCache stateCache) {
+            super(stateCache.breakers);
         }
 
         @Override
@@ -293,21 +293,21 @@ final class Sections {
         /** More than the transactions that are always on their way. */
         private static final long FAR_BEHIND = 1_000;
 
-        private final StateCache observatory;
+        private final StateCache stateCache;
 
-        Members(StateCache observatory) {
-            this.observatory = observatory;
+        Members(StateCache stateCache) {
+            this.stateCache = stateCache;
         }
 
         @Override
         void await() throws InterruptedException {
-            observatory.members.await();
+            stateCache.members.await();
         }
 
         @Override
         Map<String, BackendView.Member> all() {
             Map<String, BackendView.Member> all = new LinkedHashMap<>();
-            observatory
+            stateCache
                     .members
                     .known()
                     .ifPresent(view -> view.members().forEach(member -> all.put(member.name(), member)));
@@ -337,21 +337,21 @@ final class Sections {
     }
 
     private static final class Sessions extends Section<OpenSession> {
-        private final StateCache observatory;
+        private final StateCache stateCache;
 
-        Sessions(StateCache observatory) {
-            this.observatory = observatory;
+        Sessions(StateCache stateCache) {
+            this.stateCache = stateCache;
         }
 
         @Override
         void await() throws InterruptedException {
-            observatory.sessions.await();
+            stateCache.sessions.await();
         }
 
         @Override
         Map<String, OpenSession> all() {
             Map<String, OpenSession> all = new LinkedHashMap<>();
-            observatory.sessions.known().orElse(List.of()).stream()
+            stateCache.sessions.known().orElse(List.of()).stream()
                     .sorted(Comparator.comparing(
                             (OpenSession session) -> session.owner().orElse("")))
                     .forEach(session -> all.put(Long.toHexString(session.id().value()), session));

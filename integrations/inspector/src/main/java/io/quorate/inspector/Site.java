@@ -52,13 +52,13 @@ final class Site {
     private final PageQueries facts;
     private final Optional<Actions> actions;
 
-    Site(Quorate quorate, StateCache observatory, int port, boolean actions) {
+    Site(Quorate quorate, StateCache stateCache, int port, boolean actions) {
         this.hosts = Set.of("localhost:" + port, "127.0.0.1:" + port, "[::1]:" + port);
         byte[] random = new byte[16];
         new SecureRandom().nextBytes(random);
         this.token = Base64.getUrlEncoder().withoutPadding().encodeToString(random);
-        this.facts = new PageQueries(quorate, observatory, actions);
-        this.actions = actions ? Optional.of(new Actions(quorate, observatory)) : Optional.empty();
+        this.facts = new PageQueries(quorate, stateCache, actions);
+        this.actions = actions ? Optional.of(new Actions(quorate, stateCache)) : Optional.empty();
     }
 
     /** Returns the token that an action needs, or empty if there are no actions. */

@@ -54,8 +54,8 @@ final class StateCache implements AutoCloseable {
     });
 
     StateCache(Quorate quorate) {
-        QUEUES.forEach(
-                kind -> queues.put(kind, new OnDemandWatch<>(() -> quorate.admin().watchQueues(kind))));
+        QUEUES.forEach(kind ->
+                queues.put(kind, new OnDemandWatch<>(() -> quorate.admin().watchQueues(kind))));
         breakers = new OnDemandWatch<>(quorate.admin()::watchCircuitBreakers);
         jobs = new OnDemandWatch<>(quorate.admin()::watchJobs);
         groups = new OnDemandWatch<>(quorate.admin()::watchGroups);
@@ -88,7 +88,10 @@ final class StateCache implements AutoCloseable {
 
     /** Returns for how long what is shown may have been out of date. */
     Duration age() {
-        return watchers.stream().map(OnDemandWatch::age).max(Duration::compareTo).orElse(Duration.ZERO);
+        return watchers.stream()
+                .map(OnDemandWatch::age)
+                .max(Duration::compareTo)
+                .orElse(Duration.ZERO);
     }
 
     @Override

@@ -339,8 +339,8 @@ final class InspectorTest {
         });
         ana.configPublisher("shop").publish(ConfigUpdate.create().set("limit", "5"));
         try (Quorate client = Quorate.open(backend);
-                StateCache observatory = new StateCache(client)) {
-            PageQueries facts = new PageQueries(client, observatory, false);
+                StateCache stateCache = new StateCache(client)) {
+            PageQueries facts = new PageQueries(client, stateCache, false);
             List<String> sections = List.of("LOCK", "JOB", "SHARDS", "GROUP", "CIRCUIT_BREAKER", "CONFIG", "MEMBERS");
             for (String section : sections) {
                 facts.answer(Map.of("section", section, "item", "shop"));
@@ -364,8 +364,8 @@ final class InspectorTest {
         Backend backend = observed((call, result) -> call.startsWith("commit") ? new CompletableFuture<>() : result);
         Quorate.Builder impatient = Quorate.builder().operationTimeout(Duration.ofMillis(100));
         try (Quorate client = impatient.open(backend);
-                StateCache observatory = new StateCache(client)) {
-            Actions actions = new Actions(client, observatory);
+                StateCache stateCache = new StateCache(client)) {
+            Actions actions = new Actions(client, stateCache);
             for (String action : List.of("run", "pause", "open")) {
                 assertThatThrownBy(() -> actions.act(Map.of(
                                 "action", action, "name", "report", "reason", "it is late", "confirmed", "report")))

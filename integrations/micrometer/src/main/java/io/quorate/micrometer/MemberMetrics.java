@@ -27,19 +27,19 @@ public final class MemberMetrics implements MeterBinder {
 
     @Override
     public void bindTo(MeterRegistry registry) {
-        String own = PREFIX + member.figures().getId();
+        String own = PREFIX + member.metrics().getId();
         register(
                 registry,
                 "quorate.member.disk.slow",
                 "Slow fsyncs since the start",
                 own,
-                shown -> shown.figures().getDiskSlowForces());
+                shown -> shown.metrics().getDiskSlowForces());
         register(
                 registry,
                 "quorate.member.pending.bytes",
                 "Bytes that wait to be sent to other members",
                 own,
-                shown -> shown.figures().getPendingBytes());
+                shown -> shown.metrics().getPendingBytes());
         for (BackendView.Member other : member.describe().members()) {
             if (!other.name().equals(own)) {
                 register(
@@ -66,7 +66,7 @@ public final class MemberMetrics implements MeterBinder {
 
     /** Only the leader knows, and only of members that are connected to it. */
     private static double behind(EnsembleMember member, String other) {
-        Map<Integer, Long> behind = member.figures().getBehind();
+        Map<Integer, Long> behind = member.metrics().getBehind();
         Long records = behind.get(Integer.valueOf(other.substring(PREFIX.length())));
         return records == null ? Double.NaN : records;
     }

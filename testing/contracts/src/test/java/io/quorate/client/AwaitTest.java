@@ -14,7 +14,7 @@ final class AwaitTest {
     private final CompletableFuture<String> future = new CompletableFuture<>();
 
     @Test
-    void timeOutCancelsTheOperationAndNamesItWithTheReason() {
+    void timeoutCancelsTheOperationAndNamesItWithTheReason() {
         assertThatThrownBy(() -> Await.within(
                         Duration.ZERO,
                         future,

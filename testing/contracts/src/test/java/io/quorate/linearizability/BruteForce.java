@@ -1,8 +1,8 @@
 package io.quorate.linearizability;
 
-import io.quorate.linearizability.testing.OperationHistory;
 import io.quorate.linearizability.testing.Model;
 import io.quorate.linearizability.testing.Operation;
+import io.quorate.linearizability.testing.OperationHistory;
 import io.quorate.linearizability.testing.Outcome.Failed;
 import io.quorate.linearizability.testing.Outcome.Returned;
 import io.quorate.linearizability.testing.Outcome.Unknown;

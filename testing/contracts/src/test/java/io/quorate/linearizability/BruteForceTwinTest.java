@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.linearizability.testing.CheckReport;
 import io.quorate.linearizability.testing.FencedMutex;
-import io.quorate.linearizability.testing.OperationHistory;
 import io.quorate.linearizability.testing.LinearizabilityChecker;
 import io.quorate.linearizability.testing.Model;
 import io.quorate.linearizability.testing.Operation;
+import io.quorate.linearizability.testing.OperationHistory;
 import io.quorate.linearizability.testing.Outcome.Returned;
 import io.quorate.linearizability.testing.Outcome.Unknown;
 import io.quorate.linearizability.testing.SequenceCounter;

@@ -1,7 +1,7 @@
 package io.quorate.linearizability;
 
-import io.quorate.linearizability.testing.OperationHistory;
 import io.quorate.linearizability.testing.Operation;
+import io.quorate.linearizability.testing.OperationHistory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

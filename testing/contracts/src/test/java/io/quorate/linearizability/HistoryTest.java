@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.linearizability.testing.FencedMutex;
-import io.quorate.linearizability.testing.OperationHistory;
 import io.quorate.linearizability.testing.HistoryFormat;
 import io.quorate.linearizability.testing.HistoryRecorder;
 import io.quorate.linearizability.testing.HistoryRecorder.Invocation;
 import io.quorate.linearizability.testing.Operation;
+import io.quorate.linearizability.testing.OperationHistory;
 import io.quorate.linearizability.testing.Outcome;
 import io.quorate.linearizability.testing.SequenceCounter;
 import io.quorate.linearizability.testing.SequenceCounter.Current;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.linearizability.testing.CheckReport;
-import io.quorate.linearizability.testing.OperationHistory;
 import io.quorate.linearizability.testing.LinearizabilityChecker;
 import io.quorate.linearizability.testing.Model;
 import io.quorate.linearizability.testing.Operation;
+import io.quorate.linearizability.testing.OperationHistory;
 import io.quorate.linearizability.testing.PartitionReport;
 import io.quorate.linearizability.testing.SequenceCounter;
 import io.quorate.linearizability.testing.SequenceCounter.Next;
@@ -105,7 +105,8 @@ class LinearizabilityCheckerTest {
     @Test
     void longHistoriesOfOneKeyTakeFewSteps() {
         for (int seed = 0; seed < 20; seed++) {
-            OperationHistory<Input, Output> history = new StoreWorkload(new Random(seed), "k").registers(1_000, 8, 0.02);
+            OperationHistory<Input, Output> history =
+                    new StoreWorkload(new Random(seed), "k").registers(1_000, 8, 0.02);
             CheckReport<Input, Output> report = registers.withStepLimit(100_000).check(history);
             assertThat(report.verdict()).as("seed %d: %s", seed, report).isEqualTo(Verdict.LINEARIZABLE);
         }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.linearizability.StoreMutation.Case;
 import io.quorate.linearizability.testing.CheckReport;
-import io.quorate.linearizability.testing.OperationHistory;
 import io.quorate.linearizability.testing.LinearizabilityChecker;
+import io.quorate.linearizability.testing.OperationHistory;
 import io.quorate.linearizability.testing.Verdict;
 import io.quorate.linearizability.testing.VersionedStore;
 import io.quorate.linearizability.testing.VersionedStore.Input;

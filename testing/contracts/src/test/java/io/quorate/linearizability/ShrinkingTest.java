@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.linearizability.StoreMutation.Case;
-import io.quorate.linearizability.testing.OperationHistory;
 import io.quorate.linearizability.testing.LinearizabilityChecker;
 import io.quorate.linearizability.testing.Operation;
+import io.quorate.linearizability.testing.OperationHistory;
 import io.quorate.linearizability.testing.Verdict;
 import io.quorate.linearizability.testing.VersionedStore;
 import io.quorate.linearizability.testing.VersionedStore.Input;
@@ -22,7 +22,8 @@ class ShrinkingTest {
 
     @Test
     void otherObjectsAndOperationsThatDoNotMatterAreRemoved() {
-        OperationHistory<Input, Output> shrunk = checker.shrink(VersionedStore.format().parse("""
+        OperationHistory<Input, Output> shrunk =
+                checker.shrink(VersionedStore.format().parse("""
                 1 [1, 2] create "k" "a" -> committed 1
                 9 [1, 2] create "other" "x" -> committed 2
                 4 [1, -] get "k" unknown

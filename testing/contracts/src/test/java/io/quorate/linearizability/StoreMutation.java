@@ -1,7 +1,7 @@
 package io.quorate.linearizability;
 
-import io.quorate.linearizability.testing.OperationHistory;
 import io.quorate.linearizability.testing.Operation;
+import io.quorate.linearizability.testing.OperationHistory;
 import io.quorate.linearizability.testing.Outcome.Returned;
 import io.quorate.linearizability.testing.Outcome.Unknown;
 import io.quorate.linearizability.testing.VersionedStore;

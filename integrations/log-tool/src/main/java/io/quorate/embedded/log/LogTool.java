@@ -84,13 +84,13 @@ public final class LogTool {
                     + " from a backup, or save the readable part with salvage.");
             return DAMAGED;
         } catch (NoSuchFileException e) {
-            complain(e.getFile() + " does not exist");
+            printError(e.getFile() + " does not exist");
         } catch (NotDirectoryException e) {
-            complain(e.getFile() + " is not a directory; name the directory of a member");
+            printError(e.getFile() + " is not a directory; name the directory of a member");
         } catch (AccessDeniedException e) {
-            complain("this process may not read " + e.getFile() + "; run it as the user of the member");
+            printError("this process may not read " + e.getFile() + "; run it as the user of the member");
         } catch (StorageException | IOException e) {
-            complain(String.valueOf(e.getMessage()));
+            printError(String.valueOf(e.getMessage()));
         }
         return UNAVAILABLE;
     }
@@ -100,11 +100,11 @@ public final class LogTool {
             case MEMBER -> run(verb, directory, FileChannelDisk.open(directory));
             case ENSEMBLE -> verb.equals("salvage") ? askForMember(directory) : lookBelow(verb, directory, names);
             case NOTHING -> {
-                complain(directory + " is empty: no member has used it yet, or its disk is not mounted");
+                printError(directory + " is empty: no member has used it yet, or its disk is not mounted");
                 yield UNAVAILABLE;
             }
             case FOREIGN -> {
-                complain(directory + " contains no data of Quorate; name the directory of a member, or its parent");
+                printError(directory + " contains no data of Quorate; name the directory of a member, or its parent");
                 yield UNAVAILABLE;
             }
         };
@@ -112,7 +112,7 @@ public final class LogTool {
 
     /** Salvaging loses records, so the operator must choose the member. */
     private int askForMember(Path directory) {
-        complain(directory + " is the directory of an ensemble; name the member to salvage, as in: salvage "
+        printError(directory + " is the directory of an ensemble; name the member to salvage, as in: salvage "
                 + directory.resolve(DirectoryContent.MEMBER_PREFIX + 1));
         return USAGE;
     }
@@ -176,7 +176,7 @@ public final class LogTool {
             say("a quarantine or salvage was interrupted; the next start of the member, or salvage, completes it");
             return OK;
         }
-        found.checkNotCondemned();
+        found.checkNotInvalidated();
         found.readMeta();
         if (found.isEmpty()) {
             say("OK: no member has used this directory yet");
@@ -211,7 +211,7 @@ public final class LogTool {
         Meta meta = found.meta();
         Identity identity = meta.identity();
         say("cluster " + identity.clusterId() + ", member " + identity.nodeId() + ", incarnation "
-                + identity.incarnation() + ", opened " + meta.boots() + " times, " + meta.standing());
+                + identity.incarnation() + ", opened " + meta.boots() + " times, " + meta.votingStatus());
         int leader = meta.accepted().leader();
         say("accepted epoch " + meta.acceptedEpoch() + " of "
                 + (leader == 0 ? "an unknown leader" : "member " + leader));
@@ -298,7 +298,7 @@ public final class LogTool {
         out.println(Printable.printable(line, Integer.MAX_VALUE));
     }
 
-    private void complain(String line) {
+    private void printError(String line) {
         err.println(Printable.printable(line, Integer.MAX_VALUE));
     }
 }

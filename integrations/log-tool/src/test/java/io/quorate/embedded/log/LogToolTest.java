@@ -94,7 +94,7 @@ class LogToolTest {
         assertThat(run("check", directory.toString())).isEqualTo(LogTool.OK);
         MemberStorage salvaged = open();
         assertThat(salvaged.mayVote()).as("as a single member").isTrue();
-        assertThat(salvaged.meta().standing()).isEqualTo(VotingStatus.SALVAGED);
+        assertThat(salvaged.meta().votingStatus()).isEqualTo(VotingStatus.SALVAGED);
         assertThat(salvaged.newestSnapshot()).map(SnapshotInfo::lastIndex).contains(20L);
         StoppedMember.write(salvaged, 2, 3, 10);
         salvaged.close();

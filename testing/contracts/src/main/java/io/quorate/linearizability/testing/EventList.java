@@ -102,7 +102,8 @@ final class EventList<I, O> {
         }
     }
 
-    private void insert(HistoryEvent<I, O> event, @Nullable HistoryEvent<I, O> previous, @Nullable HistoryEvent<I, O> next) {
+    private void insert(
+            HistoryEvent<I, O> event, @Nullable HistoryEvent<I, O> previous, @Nullable HistoryEvent<I, O> next) {
         event.previous = previous;
         event.next = next;
         if (previous == null) {

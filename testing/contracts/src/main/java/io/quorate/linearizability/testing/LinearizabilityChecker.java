@@ -98,7 +98,8 @@ public final class LinearizabilityChecker<I, O> {
     }
 
     private OperationHistory<I, O> relevant(OperationHistory<I, O> history) {
-        return OperationHistory.of(history.operations().stream().filter(this::isRelevant).toList());
+        return OperationHistory.of(
+                history.operations().stream().filter(this::isRelevant).toList());
     }
 
     private boolean isRelevant(Operation<I, O> operation) {

@@ -137,7 +137,7 @@ public abstract class ValueContract extends RecipeContract {
     }
 
     @Test
-    void timeOutSaysWhetherAnAdditionMayCount() {
+    void timeoutSaysWhetherAnAdditionMayCount() {
         assumeRealTime();
         fixture().require(Fault.HANG);
         Quorate client = open("a", options -> options.operationTimeout(Duration.ofMillis(50)));

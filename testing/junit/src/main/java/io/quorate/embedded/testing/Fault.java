@@ -10,18 +10,18 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class Fault implements AutoCloseable {
 
     private final String description;
-    private final Runnable cure;
+    private final Runnable undo;
     private final AtomicBoolean healed = new AtomicBoolean();
 
-    Fault(String description, Runnable cure) {
+    Fault(String description, Runnable undo) {
         this.description = description;
-        this.cure = cure;
+        this.undo = undo;
     }
 
     /** Ends the fault. Only the first call has an effect. */
     public void heal() {
         if (healed.compareAndSet(false, true)) {
-            cure.run();
+            undo.run();
         }
     }
 

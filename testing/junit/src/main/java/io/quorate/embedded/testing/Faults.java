@@ -35,8 +35,8 @@ import java.util.stream.IntStream;
  */
 public final class Faults {
 
-    private static final Interference CUT = message -> Interference.Fate.BREAKS_CONNECTION;
-    private static final Interference HANG = message -> Interference.Fate.IS_LOST;
+    private static final Interference CUT = message -> Interference.Delivery.BREAKS_CONNECTION;
+    private static final Interference HANG = message -> Interference.Delivery.IS_LOST;
 
     private final Interferences<EmbeddedBackend> interferences = new Interferences<>(EmbeddedBackend::interfere);
     private final Interferences<Long> zooKeeperInterferences;
@@ -52,11 +52,11 @@ public final class Faults {
         this.zooKeeperInterferences = new Interferences<>(environment.controls()::interfere);
     }
 
-    private Fault inject(String description, Runnable effect, Runnable cure) {
+    private Fault inject(String description, Runnable effect, Runnable undo) {
         history.add(description);
         effect.run();
         Fault fault = new Fault(description, () -> {
-            cure.run();
+            undo.run();
             history.add("healed: " + description);
         });
         active.add(fault);
@@ -181,7 +181,7 @@ public final class Faults {
         return inject(
                 description,
                 onLoop(() -> ways.forEach(way -> network.cut(way[0], way[1]))),
-                onLoop(() -> ways.forEach(way -> network.mend(way[0], way[1]))));
+                onLoop(() -> ways.forEach(way -> network.reconnect(way[0], way[1]))));
     }
 
     /**

@@ -31,9 +31,9 @@ final class FaultyStore implements MemberStore {
     }
 
     @Override
-    public void open(Listener toTell) {
-        listener = toTell;
-        store.open(toTell);
+    public void open(Listener target) {
+        listener = target;
+        store.open(target);
     }
 
     /** Runs an operation that needs an fsync, unless the fsync fails. */
@@ -108,13 +108,13 @@ final class FaultyStore implements MemberStore {
     public StoreHealth health() {
         StoreHealth health = store.health();
         return faults.isFull()
-                ? new StoreHealth(FILLED, health.full(), health.stalled(), health.slow(), health.figures())
+                ? new StoreHealth(FILLED, health.full(), health.stalled(), health.slow(), health.metrics())
                 : health;
     }
 
     @Override
-    public void condemn(String reason) {
-        store.condemn(reason);
+    public void invalidate(String reason) {
+        store.invalidate(reason);
     }
 
     @Override

@@ -44,18 +44,18 @@ final class Interferences<C> {
             effect.accept(client, null);
         } else {
             active.put(client, all);
-            effect.accept(client, message -> fate(all, message));
+            effect.accept(client, message -> delivery(all, message));
         }
     }
 
     /** Returns what the first interference does that does anything to a message. */
-    private static Interference.Fate fate(List<Interference> all, Interference.Message message) {
+    private static Interference.Delivery delivery(List<Interference> all, Interference.Message message) {
         for (Interference each : all) {
-            Interference.Fate fate = each.fateOf(message);
-            if (fate != Interference.Fate.ARRIVES) {
-                return fate;
+            Interference.Delivery delivery = each.deliveryOf(message);
+            if (delivery != Interference.Delivery.ARRIVES) {
+                return delivery;
             }
         }
-        return Interference.Fate.ARRIVES;
+        return Interference.Delivery.ARRIVES;
     }
 }

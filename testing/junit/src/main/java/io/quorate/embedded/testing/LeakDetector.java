@@ -108,7 +108,7 @@ final class LeakDetector {
         AtomicBoolean answered = new AtomicBoolean();
         long epoch = controls.onLoop(() -> {
             Member member = ensemble.newest();
-            List<AccessList.Identity> everybody = identities(new PathReader(member.state()), paths);
+            List<AccessList.Identity> allIdentities = identities(new PathReader(member.state()), paths);
             // The next look finds this session, and ends it.
             Request opening = new Request.OpenSession(
                     new byte[PASSWORD_BYTES], (int) OPERATOR_TIMEOUT.toMillis(), "quorate-testing");
@@ -117,7 +117,7 @@ final class LeakDetector {
                             opening,
                             (id, opened) -> member.requireServing()
                                     .control(
-                                            new Request.Batch(id, id, everybody, deletions),
+                                            new Request.Batch(id, id, allIdentities, deletions),
                                             (index, result) -> answered.set(true)));
             return member.epoch();
         });

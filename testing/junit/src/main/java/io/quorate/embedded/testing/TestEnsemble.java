@@ -50,7 +50,7 @@ public final class TestEnsemble implements AutoCloseable {
     private final FaultHistory history;
     private final Faults faults;
     private final Map<Quorate, TestClient> clients = new ConcurrentHashMap<>();
-    private final LeakDetector remains;
+    private final LeakDetector leakDetector;
     private final AtomicBoolean started = new AtomicBoolean();
     private final AtomicBoolean suspended = new AtomicBoolean();
     private final AtomicReference<@Nullable ZooKeeperPort> port = new AtomicReference<>();
@@ -68,7 +68,7 @@ public final class TestEnsemble implements AutoCloseable {
         this.ticker = environment.rightTime();
         this.history = new FaultHistory(ticker);
         this.faults = new Faults(this, environment, history);
-        this.remains = new LeakDetector(this, environment.controls());
+        this.leakDetector = new LeakDetector(this, environment.controls());
     }
 
     /** Starts an ensemble with 1 to 7 members. */
@@ -214,7 +214,7 @@ public final class TestEnsemble implements AutoCloseable {
     void startAll() {
         resumePort();
         begin();
-        mend();
+        healAll();
     }
 
     /** Starts a member unless it runs. The first start starts all members. */
@@ -248,7 +248,7 @@ public final class TestEnsemble implements AutoCloseable {
         return controls()
                 .onLoop(() -> controls().members().stream()
                         .noneMatch(running ->
-                                running.id() == member && !running.life().isOver()));
+                                running.id() == member && !running.lifecycle().isOver()));
     }
 
     /** Returns the member with the highest applied index. Called on the loop. */
@@ -259,7 +259,7 @@ public final class TestEnsemble implements AutoCloseable {
     }
 
     /** Heals all faults, starts all stopped members, and waits until they serve clients. */
-    void mend() {
+    void healAll() {
         faults.heal();
         if (controls().onLoop(this::allServe)) {
             return;
@@ -299,8 +299,8 @@ public final class TestEnsemble implements AutoCloseable {
 
     /** Removes all sessions and entries, except those of clients that outlive the test. */
     void reset() {
-        mend();
-        remains.clear();
+        healAll();
+        leakDetector.clear();
         history.restart();
     }
 
@@ -309,7 +309,7 @@ public final class TestEnsemble implements AutoCloseable {
      * disappearing.
      */
     List<String> leaks() {
-        return remains.awaitNone();
+        return leakDetector.awaitNone();
     }
 
     /** Returns the running threads of closed clients, by their owner names. */
@@ -317,7 +317,8 @@ public final class TestEnsemble implements AutoCloseable {
         List<String> leaks = LeakDetector.liveThreads(owners);
         return !leaks.isEmpty()
                         && comesAbout(
-                                LeakDetector.GRACE, () -> LeakDetector.liveThreads(owners).isEmpty())
+                                LeakDetector.GRACE,
+                                () -> LeakDetector.liveThreads(owners).isEmpty())
                 ? List.of()
                 : leaks;
     }

@@ -67,7 +67,7 @@ final class TestRun {
     private List<String> cleanUp() {
         List<String> leaks = new ArrayList<>();
         try {
-            ensemble.mend();
+            ensemble.healAll();
             if (checksLeaks) {
                 leaks.addAll(ensemble.leaks());
             }

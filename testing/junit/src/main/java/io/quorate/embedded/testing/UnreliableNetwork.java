@@ -26,12 +26,12 @@ final class UnreliableNetwork implements Network {
     private record Direction(int from, int to) {}
 
     /** An event in transit to one run of a member. */
-    private static final class Parcel {
+    private static final class Packet {
         final Endpoint to;
         final Transport.Arrival arrival;
         boolean due;
 
-        Parcel(Endpoint to, Transport.Arrival arrival, boolean due) {
+        Packet(Endpoint to, Transport.Arrival arrival, boolean due) {
             this.to = to;
             this.arrival = arrival;
             this.due = due;
@@ -39,16 +39,16 @@ final class UnreliableNetwork implements Network {
     }
 
     private final class Way {
-        private final ArrayDeque<Parcel> parcels = new ArrayDeque<>();
+        private final ArrayDeque<Packet> packets = new ArrayDeque<>();
         private int cuts;
         private Duration delay = Duration.ZERO;
 
         void take(Endpoint to, Transport.Arrival arrival) {
-            Parcel parcel = new Parcel(to, arrival, delay.isZero());
-            parcels.add(parcel);
-            if (!parcel.due) {
-                alarm.accept(delay, () -> {
-                    parcel.due = true;
+            Packet packet = new Packet(to, arrival, delay.isZero());
+            packets.add(packet);
+            if (!packet.due) {
+                timer.accept(delay, () -> {
+                    packet.due = true;
                     deliver();
                 });
             }
@@ -59,27 +59,27 @@ final class UnreliableNetwork implements Network {
         void delay(Duration more) {
             delay = delay.plus(more);
             if (more.isNegative()) {
-                parcels.forEach(parcel -> parcel.due = true);
+                packets.forEach(packet -> packet.due = true);
                 deliver();
             }
         }
 
         void deliver() {
-            while (cuts == 0 && !parcels.isEmpty() && parcels.element().due) {
-                Parcel next = parcels.remove();
+            while (cuts == 0 && !packets.isEmpty() && packets.element().due) {
+                Packet next = packets.remove();
                 next.to.arrived(next.arrival);
             }
         }
     }
 
-    private final BiConsumer<Duration, Runnable> alarm;
+    private final BiConsumer<Duration, Runnable> timer;
     private final TreeMap<Integer, Endpoint> endpoints = new TreeMap<>();
     private final Map<Direction, Way> ways = new HashMap<>();
     private long lastConnection;
 
-    /** Creates a network without members. {@code alarm} runs a task on the members' thread after a delay. */
-    UnreliableNetwork(BiConsumer<Duration, Runnable> alarm) {
-        this.alarm = alarm;
+    /** Creates a network without members. {@code timer} runs a task on the members' thread after a delay. */
+    UnreliableNetwork(BiConsumer<Duration, Runnable> timer) {
+        this.timer = timer;
     }
 
     @Override
@@ -93,13 +93,13 @@ final class UnreliableNetwork implements Network {
 
     // ---- faults
 
-    /** Cuts a direction until {@link #mend} has been called equally often. */
+    /** Cuts a direction until {@link #healAll} has been called equally often. */
     void cut(int from, int to) {
         way(from, to).cuts++;
     }
 
     /** Reverts one {@link #cut}. */
-    void mend(int from, int to) {
+    void reconnect(int from, int to) {
         Way way = way(from, to);
         way.cuts--;
         way.deliver();
@@ -178,7 +178,7 @@ final class UnreliableNetwork implements Network {
                 return;
             }
             Way way = way(member, to.member);
-            if (to.arrivals.size() + way.parcels.size() >= MAX_WAITING) {
+            if (to.arrivals.size() + way.packets.size() >= MAX_WAITING) {
                 close(connection);
                 arrivals.add(new Arrival.Disconnected(to.member, connection));
                 onArrival.run();

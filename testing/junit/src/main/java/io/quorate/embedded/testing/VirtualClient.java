@@ -163,7 +163,7 @@ public final class VirtualClient {
 
     /** Closes the connection to the members until {@link #restore}. The process notices this at once. */
     public void cut() {
-        interfere("is cut off", message -> Interference.Fate.BREAKS_CONNECTION);
+        interfere("is cut off", message -> Interference.Delivery.BREAKS_CONNECTION);
     }
 
     /**
@@ -171,7 +171,7 @@ public final class VirtualClient {
      * itself.
      */
     public void hang() {
-        interfere("hangs", message -> Interference.Fate.IS_LOST);
+        interfere("hangs", message -> Interference.Delivery.IS_LOST);
     }
 
     /** Ends the effect of {@link #cut} or {@link #hang}. */

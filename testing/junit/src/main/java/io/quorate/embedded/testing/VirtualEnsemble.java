@@ -48,7 +48,7 @@ public final class VirtualEnsemble implements AutoCloseable {
     static final Duration CONNECTION_TIMEOUT = Duration.ofSeconds(5);
 
     /** The virtual time after which a wait without a time limit fails. */
-    private static final Duration PATIENCE = Duration.ofHours(1);
+    private static final Duration WAIT_LIMIT = Duration.ofHours(1);
 
     private static final long TICK_NANOS = 100_000_000;
     private static final int TRACE_LINES_IN_A_FAILURE = 40;
@@ -120,7 +120,7 @@ public final class VirtualEnsemble implements AutoCloseable {
      * @throws AssertionError if it does not hold within an hour of virtual time
      */
     public void runUntil(BooleanSupplier condition) {
-        if (!runUntil(condition, PATIENCE)) {
+        if (!runUntil(condition, WAIT_LIMIT)) {
             throw failure("the condition did not come to hold");
         }
     }
@@ -151,8 +151,8 @@ public final class VirtualEnsemble implements AutoCloseable {
 
     /** Lets time pass until a future is complete, at most for the given time. */
     void await(CompletableFuture<?> future, Duration atMost) {
-        boolean endless = atMost.compareTo(PATIENCE) > 0;
-        boolean done = runUntil(future::isDone, endless ? PATIENCE : atMost);
+        boolean endless = atMost.compareTo(WAIT_LIMIT) > 0;
+        boolean done = runUntil(future::isDone, endless ? WAIT_LIMIT : atMost);
         if (!done && endless) {
             throw failure("a blocking call waits for what does not happen");
         }

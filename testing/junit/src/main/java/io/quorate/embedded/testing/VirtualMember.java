@@ -32,7 +32,7 @@ final class VirtualMember {
     private final long tickNanos;
     private boolean paused;
     private boolean runPlanned;
-    private long lives;
+    private long incarnations;
     private long servingVersion;
 
     VirtualMember(
@@ -59,9 +59,9 @@ final class VirtualMember {
 
     void start() {
         List<Integer> ids = IntStream.rangeClosed(1, members).boxed().toList();
-        lives++;
+        incarnations++;
         MemberSettings settings = new MemberSettings(
-                ZabConfig.of(id(), lives, ids, ZabConfig.OLDEST_FORMAT),
+                ZabConfig.of(id(), incarnations, ids, ZabConfig.OLDEST_FORMAT),
                 TreeLimits.DEFAULT,
                 10_000,
                 16 << 20,
@@ -73,13 +73,13 @@ final class VirtualMember {
         slot.start(settings, network::endpoint, store -> store, this::planRun);
         planRun();
         // The members tick at different times.
-        tickLater(lives, tickNanos + id() * 1_000_000L);
+        tickLater(incarnations, tickNanos + id() * 1_000_000L);
     }
 
-    private void tickLater(long life, long nanos) {
+    private void tickLater(long incarnation, long nanos) {
         clock.in(nanos, () -> {
-            if (life == lives && slot.member().isPresent()) {
-                tickLater(life, tickNanos);
+            if (incarnation == incarnations && slot.member().isPresent()) {
+                tickLater(incarnation, tickNanos);
                 if (!paused) {
                     slot.member().ifPresent(Member::tick);
                     run();

@@ -27,12 +27,12 @@ final class VirtualNetwork {
 
     /** One direction between two members. */
     private static final class Channel {
-        final ArrayDeque<Parcel> held = new ArrayDeque<>();
+        final ArrayDeque<Packet> held = new ArrayDeque<>();
         long lastArrival;
     }
 
     /** An event in transit to one run of a member. */
-    private record Parcel(Endpoint to, Transport.Arrival arrival) {}
+    private record Packet(Endpoint to, Transport.Arrival arrival) {}
 
     VirtualNetwork(VirtualClock clock, int members, LongSupplier delayNanos) {
         this.clock = clock;
@@ -56,25 +56,25 @@ final class VirtualNetwork {
         blocked[from - 1][to - 1] = closed;
         if (!closed) {
             Channel channel = channels[from - 1][to - 1];
-            List<Parcel> held = new ArrayList<>(channel.held);
+            List<Packet> held = new ArrayList<>(channel.held);
             channel.held.clear();
-            held.forEach(parcel -> transmit(from - 1, to - 1, parcel));
+            held.forEach(packet -> transmit(from - 1, to - 1, packet));
         }
     }
 
-    private void transmit(int from, int to, Parcel parcel) {
+    private void transmit(int from, int to, Packet packet) {
         Channel channel = channels[from][to];
         if (blocked[from][to]) {
-            channel.held.add(parcel);
+            channel.held.add(packet);
             return;
         }
         long arrival = Math.max(channel.lastArrival, clock.nanos() + delayNanos.getAsLong());
         channel.lastArrival = arrival;
         clock.in(arrival - clock.nanos(), () -> {
             if (blocked[from][to]) {
-                channel.held.add(parcel);
+                channel.held.add(packet);
             } else {
-                parcel.to().arrive(parcel.arrival());
+                packet.to().arrive(packet.arrival());
             }
         });
     }
@@ -92,8 +92,8 @@ final class VirtualNetwork {
         long connection = ++lastConnection;
         from.connections[other] = connection;
         to.connections[from.position] = connection;
-        transmit(other, from.position, new Parcel(from, new Transport.Arrival.Connected(other + 1, connection)));
-        transmit(from.position, other, new Parcel(to, new Transport.Arrival.Connected(from.position + 1, connection)));
+        transmit(other, from.position, new Packet(from, new Transport.Arrival.Connected(other + 1, connection)));
+        transmit(from.position, other, new Packet(to, new Transport.Arrival.Connected(from.position + 1, connection)));
     }
 
     /** The transport of a member for one run. */
@@ -155,7 +155,7 @@ final class VirtualNetwork {
             int other = other(connection);
             Endpoint to = other < 0 ? null : endpoints[other];
             if (to != null) {
-                transmit(position, other, new Parcel(to, new Arrival.Received(position + 1, connection, message)));
+                transmit(position, other, new Packet(to, new Arrival.Received(position + 1, connection, message)));
             }
         }
 
@@ -171,7 +171,7 @@ final class VirtualNetwork {
         private void hangUp(int other, long connection) {
             Endpoint to = endpoints[other];
             if (to != null) {
-                transmit(position, other, new Parcel(to, new Arrival.Disconnected(position + 1, connection)));
+                transmit(position, other, new Packet(to, new Arrival.Disconnected(position + 1, connection)));
             }
         }
 

@@ -17,7 +17,8 @@ class PlantedSourceBugsTest {
     /** Mistakes in the engine. */
     private enum Bug {
         /** A leader that pauses repeatedly never ends a session. */
-        PAUSES_ARE_NO_SILENCE("member/SessionExpiry.java", "deaf += since - deafNanos;", "deaf += since;"),
+        PAUSES_ARE_NO_SILENCE(
+                "member/SessionExpiry.java", "pausedNanos += since - pauseNanos;", "pausedNanos += since;"),
         /** Reading the state of a session extends its timeout. */
         LOOK_IS_A_SIGN_OF_LIFE(
                 "member/SessionExpiry.java",

@@ -56,7 +56,7 @@ class UnreliableNetworkTest {
         assertThat(arrivals(other)).isEmpty();
         assertThat(arrivals(one)).as("the other direction is open").containsExactly(received(2, 3));
 
-        network.mend(1, 2);
+        network.reconnect(1, 2);
 
         assertThat(arrivals(other)).containsExactly(received(1, 1), received(1, 2));
     }
@@ -66,10 +66,10 @@ class UnreliableNetworkTest {
         network.cut(1, 2);
         network.cut(1, 2);
         one.send(connection, message(1));
-        network.mend(1, 2);
+        network.reconnect(1, 2);
         assertThat(arrivals(other)).isEmpty();
 
-        network.mend(1, 2);
+        network.reconnect(1, 2);
 
         assertThat(arrivals(other)).containsExactly(received(1, 1));
     }
@@ -83,7 +83,7 @@ class UnreliableNetworkTest {
         other.send(connection, message(2));
         assertThat(arrivals(one)).as("no more messages arrive on it").isEmpty();
 
-        network.mend(1, 2);
+        network.reconnect(1, 2);
 
         assertThat(arrivals(other)).containsExactly(received(1, 1), new Arrival.Disconnected(1, connection));
     }
@@ -98,7 +98,7 @@ class UnreliableNetworkTest {
         assertThat(arrivals(one)).isEmpty();
         assertThat(arrivals(other)).isEmpty();
 
-        network.mend(2, 1);
+        network.reconnect(2, 1);
         one.reconnect();
 
         assertThat(arrivals(one)).hasOnlyElementsOfType(Arrival.Connected.class).hasSize(1);
@@ -142,7 +142,7 @@ class UnreliableNetworkTest {
         next.open(() -> {});
         arrivals(one);
 
-        network.mend(1, 2);
+        network.reconnect(1, 2);
 
         assertThat(arrivals(next)).isEmpty();
         next.reconnect();
