@@ -16,8 +16,12 @@ import io.quorate.group.GroupSnapshot;
 import io.quorate.job.JobProjection;
 import io.quorate.job.JobSnapshot;
 import io.quorate.lease.Contender;
+import io.quorate.lease.GrantRule;
 import io.quorate.lease.QueueView;
-import io.quorate.lock.QueuesProjection;
+import io.quorate.lease.WaitQueue;
+import io.quorate.lock.DistributedLock;
+import io.quorate.lock.DistributedReadWriteLock;
+import io.quorate.lock.DistributedSemaphore;
 import io.quorate.recipe.Projection;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.shard.ShardKeys;
@@ -144,9 +148,9 @@ public final class Admin {
 
     private static List<Key> rootsOf(Kind kind) {
         return switch (kind) {
-            case LOCK -> List.of(QueueKeys.LOCKS);
-            case READ_WRITE_LOCK -> List.of(QueueKeys.READ_WRITE_LOCKS);
-            case SEMAPHORE -> List.of(QueueKeys.SEMAPHORES, QueueKeys.SEMAPHORE_PERMITS);
+            case LOCK -> List.of(DistributedLock.ROOT);
+            case READ_WRITE_LOCK -> List.of(DistributedReadWriteLock.ROOT);
+            case SEMAPHORE -> List.of(DistributedSemaphore.ROOT, DistributedSemaphore.PERMITS_ROOT);
             case LEADERSHIP -> List.of(QueueKeys.LEADERS);
             case GROUP -> List.of(QueueKeys.GROUPS);
             case JOB -> List.of(QueueKeys.JOBS, QueueKeys.JOB_ENTRIES);
@@ -211,21 +215,13 @@ public final class Admin {
     public Watcher<SortedMap<String, QueueView>> watchQueues(Kind kind) {
         context.ensureOpen();
         return switch (kind) {
-            case LOCK -> watchQueues(QueueKeys.LOCKS, QueuesProjection.exclusive(QueueKeys.LOCKS));
-            case READ_WRITE_LOCK ->
-                watchQueues(QueueKeys.READ_WRITE_LOCKS, QueuesProjection.readWrite(QueueKeys.READ_WRITE_LOCKS));
-            case SEMAPHORE ->
-                watchQueues(
-                        QueueKeys.ALL_SEMAPHORES,
-                        QueuesProjection.semaphores(QueueKeys.SEMAPHORES, QueueKeys.SEMAPHORE_PERMITS));
-            case LEADERSHIP -> watchQueues(QueueKeys.LEADERS, QueuesProjection.exclusive(QueueKeys.LEADERS));
-            case JOB -> watchQueues(QueueKeys.JOBS, QueuesProjection.exclusive(QueueKeys.JOBS));
+            case LOCK -> DistributedLock.watchAll(context);
+            case READ_WRITE_LOCK -> DistributedReadWriteLock.watchAll(context);
+            case SEMAPHORE -> DistributedSemaphore.watchAll(context);
+            case LEADERSHIP -> WaitQueue.watchAll(context, QueueKeys.LEADERS, GrantRule.FIRST_ONLY);
+            case JOB -> WaitQueue.watchAll(context, QueueKeys.JOBS, GrantRule.FIRST_ONLY);
             default -> throw new IllegalArgumentException(kind + " has no queue of holders and waiters");
         };
-    }
-
-    private Watcher<SortedMap<String, QueueView>> watchQueues(Key root, QueuesProjection projection) {
-        return context.watch("queues below", root.toString(), root, projection);
     }
 
     /**

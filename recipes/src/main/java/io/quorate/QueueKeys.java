@@ -3,17 +3,6 @@ package io.quorate;
 /** The keys above all names of each recipe. */
 final class QueueKeys {
 
-    static final Key LOCKS = Key.of("/locks");
-    static final Key READ_WRITE_LOCKS = Key.of("/read-write-locks");
-
-    /** Above the queues and the permits of all semaphores. */
-    static final Key ALL_SEMAPHORES = Key.of("/semaphores");
-
-    static final Key SEMAPHORES = Key.of("/semaphores/queues");
-
-    /** Where the numbers of permits are, which are no queues. */
-    static final Key SEMAPHORE_PERMITS = Key.of("/semaphores/permits");
-
     /** Where the candidates of latches and elections stand. */
     static final Key LEADERS = Key.of("/leaders");
 

@@ -162,7 +162,7 @@ public final class Quorate implements RecipeHost, AutoCloseable {
 
     /** Returns the lock of the given name. */
     public DistributedLock lock(String name, LockOptions options) {
-        return new QueueLock(context, name, context.key(QueueKeys.LOCKS, name), options);
+        return new QueueLock(context, name, context.key(DistributedLock.ROOT, name), options);
     }
 
     /**
@@ -196,7 +196,7 @@ public final class Quorate implements RecipeHost, AutoCloseable {
 
     /** Returns the lock for reading and writing of the given name. */
     public DistributedReadWriteLock readWriteLock(String name, LockOptions options) {
-        return new QueueReadWriteLock(context, name, context.key(QueueKeys.READ_WRITE_LOCKS, name), options);
+        return new QueueReadWriteLock(context, name, context.key(DistributedReadWriteLock.ROOT, name), options);
     }
 
     /**
@@ -212,8 +212,8 @@ public final class Quorate implements RecipeHost, AutoCloseable {
         return new QueueSemaphore(
                 context,
                 name,
-                context.key(QueueKeys.SEMAPHORES, name),
-                RecipeKeys.of(QueueKeys.SEMAPHORE_PERMITS, name),
+                context.key(DistributedSemaphore.ROOT, name),
+                RecipeKeys.of(DistributedSemaphore.PERMITS_ROOT, name),
                 options);
     }
 
@@ -234,7 +234,7 @@ public final class Quorate implements RecipeHost, AutoCloseable {
      * @throws IllegalArgumentException if there is no name, or the same twice
      */
     public Acquirable<LockLease> multiLock(Collection<String> names, LockOptions options) {
-        return QueueLock.all(context, names, name -> context.key(QueueKeys.LOCKS, name), options);
+        return QueueLock.all(context, names, name -> context.key(DistributedLock.ROOT, name), options);
     }
 
     /**

@@ -22,16 +22,16 @@ import java.util.stream.Collectors;
  */
 record BarrierState(long revision, long roundRevision, Round round, List<Entry> tickets) {
 
-    /** A party adds this {@linkplain TicketNote note} to its ticket when it has ended its work. */
-    private static final String LEFT = "\0left";
+    /** A party adds this {@linkplain TicketNote field} to its ticket when it has ended its work. */
+    private static final String LEFT = "left";
 
     /** Returns the value of a ticket whose party has ended its work. */
     static Bytes left(Bytes ownerName) {
-        return Bytes.utf8(ownerName.utf8() + LEFT);
+        return TicketNote.ownedBy(ownerName.utf8()).with(LEFT, "true").toBytes();
     }
 
     private static boolean hasLeft(Entry ticket) {
-        return ticket.optionalValue().map(Bytes::utf8).orElse("").endsWith(LEFT);
+        return TicketNote.of(ticket.value()).field(LEFT).isPresent();
     }
 
     /** Returns the owner names of some tickets, as a part of a sentence. */

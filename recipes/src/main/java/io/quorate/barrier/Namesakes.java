@@ -26,8 +26,8 @@ import java.util.regex.Pattern;
  */
 final class Namesakes {
 
-    /** Another party adds this {@linkplain TicketNote note} to a ticket. Its party answers by removing the note. */
-    private static final String ASKED = "\0asked";
+    /** Another party adds this {@linkplain TicketNote field} to a ticket. Its party answers by removing the field. */
+    private static final String ASKED = "asked";
 
     /** The default owner name, which says nothing about the instance and is the same in many containers. */
     private static final Pattern DEFAULT_NAME = Pattern.compile("pid-\\d+");
@@ -83,7 +83,7 @@ final class Namesakes {
     }
 
     static boolean isAsked(Entry ticket) {
-        return ticket.optionalValue().map(Bytes::utf8).orElse("").endsWith(ASKED);
+        return TicketNote.of(ticket.value()).field(ASKED).isPresent();
     }
 
     /** Returns the commit that asks parties for a sign of life; empty if all of them have been asked. */
@@ -91,7 +91,8 @@ final class Namesakes {
         List<Entry> unasked =
                 doubtful.stream().filter(ticket -> !isAsked(ticket)).toList();
         Commit.Builder commit = Commit.builder();
-        unasked.forEach(ticket -> commit.update(ticket, Bytes.utf8(owner(ticket) + ASKED)));
+        unasked.forEach(ticket -> commit.update(
+                ticket, TicketNote.ownedBy(owner(ticket)).with(ASKED, "true").toBytes()));
         return unasked.isEmpty() ? Optional.empty() : Optional.of(commit.build());
     }
 }

@@ -2,7 +2,6 @@ package io.quorate.leader;
 
 import io.quorate.AccessDeniedException;
 import io.quorate.CommitFailedException;
-import io.quorate.Entry;
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.QuorateException;
@@ -10,25 +9,18 @@ import io.quorate.SessionClosedException;
 import io.quorate.Subscription;
 import io.quorate.TooLargeException;
 import io.quorate.internal.EscapingLogger;
-import io.quorate.lease.Acquisition;
-import io.quorate.lease.Claim;
-import io.quorate.lease.Contender;
-import io.quorate.lease.GrantRule;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.Lease.SuspensionPolicy;
-import io.quorate.lease.Ownership;
 import io.quorate.lease.QueueView;
+import io.quorate.lease.TicketLease;
 import io.quorate.lease.TicketNote;
+import io.quorate.lease.WaitQueue;
 import io.quorate.recipe.Backoff;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
-import io.quorate.spi.Listing;
-import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.Ticker;
-import io.quorate.spi.TicketName;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -48,7 +40,7 @@ public final class Candidacy {
     interface Listener {
 
         /** The candidate leads. It is responsible for the release of the ownership. */
-        void elected(Ownership ownership);
+        void elected(TicketLease ownership);
 
         /** A term is over. It may be one for which {@link #elected} was not called. */
         void ended(long term, LossCause cause);
@@ -70,7 +62,7 @@ public final class Candidacy {
 
     private final RecipeContext context;
     private final String what;
-    private final Claim claim;
+    private final WaitQueue queue;
     private final Backoff backoff;
     private final Executor serialExecutor;
     private final Listener listener;
@@ -97,15 +89,10 @@ public final class Candidacy {
             Listener listener) {
         this.context = context;
         this.what = what;
-        this.claim = new Claim(
-                name,
-                what,
-                List.of(queue),
-                LABEL,
-                new TicketNote(context.ownerName(), address, false).toBytes(),
-                GrantRule.FIRST_ONLY,
-                null,
-                policy);
+        WaitQueue.Builder builder =
+                WaitQueue.builder(name, queue).description(what).label(LABEL).suspensionPolicy(policy);
+        address.ifPresent(text -> builder.field(TicketNote.ADDRESS, text));
+        this.queue = builder.build(context);
         this.backoff = backoff;
         this.serialExecutor = serialExecutor;
         this.listener = listener;
@@ -150,22 +137,7 @@ public final class Candidacy {
 
     /** Reads the queue. Callable by any thread; the future completes on the event loop. */
     CompletableFuture<QueueView> view() {
-        return context.call(session -> session.list(claim.queues().get(0), Listing.Content.ENTRIES, Read.SYNCED)
-                .thenApply(listing -> view(listing.entries())));
-    }
-
-    private static QueueView view(List<Entry> entries) {
-        List<Contender> candidates = entries.stream()
-                .filter(entry -> TicketName.isReserved(entry.key().name()))
-                .map(Candidacy::contender)
-                .toList();
-        int leaders = Math.min(1, candidates.size());
-        return new QueueView(candidates.subList(0, leaders), candidates.subList(leaders, candidates.size()));
-    }
-
-    /** Reads the ticket of a candidate. */
-    public static Contender contender(Entry ticket) {
-        return TicketNote.contender(ticket, Contender.Mode.EXCLUSIVE, 1);
+        return context.call(queue::list);
     }
 
     private void repeatAfter(Duration delay, Attempt attempt) {
@@ -178,7 +150,7 @@ public final class Candidacy {
                 }));
     }
 
-    private void elected(Attempt attempt, Ownership ownership) {
+    private void elected(Attempt attempt, TicketLease ownership) {
         if (current != attempt) {
             ownership.closeAsync();
             return;
@@ -239,46 +211,43 @@ public final class Candidacy {
     }
 
     /** One place in the queue, from the request for it to the end of the term. */
-    private final class Attempt implements Acquisition.Observer {
+    private final class Attempt implements WaitQueue.Observer {
 
-        private final Acquisition<Ownership> acquisition;
-        private CompletableFuture<Ownership> result = new CompletableFuture<>();
+        /** Absent during the pause before the attempt. */
+        private volatile WaitQueue.@Nullable Attempt begun;
+
         private volatile @Nullable Ticker ticker;
         private volatile long begunNanos;
         private boolean observed;
 
-        Attempt() {
-            this.acquisition = new Acquisition<>(
-                    context,
-                    claim,
-                    false,
-                    context.callbackExecutor(),
-                    Runnable::run,
-                    this,
-                    ownerships -> ownerships.orElseThrow().get(0));
-        }
-
         void begin() {
-            result = acquisition.begin();
-            result.whenComplete((ownership, failure) -> serialExecutor.execute(() -> {
-                if (ownership != null) {
-                    elected(this, ownership);
-                } else {
-                    failed(this, Failures.of(failure));
-                }
-            }));
+            WaitQueue.Attempt attempt = queue.attempt(this);
+            begun = attempt;
+            attempt.lease()
+                    .whenComplete((ownership, failure) -> serialExecutor.execute(() -> {
+                        if (ownership != null) {
+                            elected(this, ownership);
+                        } else {
+                            failed(this, Failures.of(failure));
+                        }
+                    }));
         }
 
         void cancel() {
-            result.cancel(false);
+            WaitQueue.Attempt attempt = begun;
+            if (attempt != null) {
+                attempt.lease().cancel(false);
+            }
         }
 
         boolean isWaiting() {
-            return acquisition.isWaiting();
+            WaitQueue.Attempt attempt = begun;
+            return attempt != null && attempt.isWaiting();
         }
 
         String whyNotYet() {
-            return acquisition.whyNotYet();
+            WaitQueue.Attempt attempt = begun;
+            return attempt == null ? "the backend did not answer" : attempt.whyNotYet();
         }
 
         void observe(LeadershipObservation told) {

@@ -15,7 +15,7 @@ public final class LeaderProjection implements Projection<Optional<Contender>> {
 
     /** Creates a projection of a queue without candidates. */
     public LeaderProjection(Key queue) {
-        this.candidates = new OrderedTickets<>(queue, Candidacy::contender);
+        this.candidates = new OrderedTickets<>(queue, Contender::of);
     }
 
     @Override

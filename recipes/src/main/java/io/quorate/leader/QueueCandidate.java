@@ -9,8 +9,8 @@ import io.quorate.SessionClosedException;
 import io.quorate.Subscription;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.Lease.SuspensionPolicy;
-import io.quorate.lease.Ownership;
 import io.quorate.lease.QueueView;
+import io.quorate.lease.TicketLease;
 import io.quorate.recipe.Backoff;
 import io.quorate.recipe.Listeners;
 import io.quorate.recipe.RecipeContext;
@@ -179,7 +179,7 @@ abstract class QueueCandidate implements Candidate, Candidacy.Listener {
     }
 
     /** Begins a term. */
-    final Term begin(Ownership ownership) {
+    final Term begin(TicketLease ownership) {
         Term term = new Term(ownership, what, callbacks, this::stepDown);
         lastTerm = term;
         state = new State.Leading(term);

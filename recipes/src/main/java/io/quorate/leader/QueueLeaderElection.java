@@ -6,7 +6,7 @@ import io.quorate.Key;
 import io.quorate.Subscription;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.lease.Lease.LossCause;
-import io.quorate.lease.Ownership;
+import io.quorate.lease.TicketLease;
 import io.quorate.recipe.Backoff;
 import io.quorate.recipe.RecipeContext;
 import java.time.Duration;
@@ -169,7 +169,7 @@ public final class QueueLeaderElection extends QueueCandidate implements LeaderE
     }
 
     @Override
-    public void elected(Ownership ownership) {
+    public void elected(TicketLease ownership) {
         if (closing) {
             ownership.closeAsync();
             return;

@@ -6,7 +6,7 @@ import io.quorate.Key;
 import io.quorate.QuorateException;
 import io.quorate.TimeoutExceededException;
 import io.quorate.lease.Lease.LossCause;
-import io.quorate.lease.Ownership;
+import io.quorate.lease.TicketLease;
 import io.quorate.recipe.Backoff;
 import io.quorate.recipe.RecipeContext;
 import java.time.Duration;
@@ -98,7 +98,7 @@ public final class QueueLeaderLatch extends QueueCandidate implements LeaderLatc
     }
 
     @Override
-    public void elected(Ownership ownership) {
+    public void elected(TicketLease ownership) {
         Term term = begin(ownership);
         if (closing) {
             // The flow of events leaves next, and gives this term back. No callback has learned of it.

@@ -2,20 +2,18 @@ package io.quorate.leader;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.Guard;
 import io.quorate.Subscription;
-import io.quorate.lease.Lease;
-import io.quorate.lease.Ownership;
+import io.quorate.lease.ForwardingLease;
+import io.quorate.lease.TicketLease;
 import io.quorate.recipe.Listeners;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /** An ownership as a leader sees it. */
-public class Term implements Leadership {
+public class Term extends ForwardingLease implements Leadership {
 
-    private final Ownership ownership;
+    private final TicketLease ownership;
     private final Listeners<Long> stop;
     private final Listeners<LossCause> loss;
     private final Consumer<Term> stepDown;
@@ -27,7 +25,8 @@ public class Term implements Leadership {
      * @param callbacks the serial executor of the candidate's callbacks
      * @param stepDown gives up a term of the candidate
      */
-    Term(Ownership ownership, String what, Executor callbacks, Consumer<Term> stepDown) {
+    Term(TicketLease ownership, String what, Executor callbacks, Consumer<Term> stepDown) {
+        super(what, ownership);
         this.ownership = ownership;
         this.stop = new Listeners<>(what, callbacks);
         this.loss = new Listeners<>(what, callbacks);
@@ -36,6 +35,7 @@ public class Term implements Leadership {
 
     /** Creates another view of a term, which ends with it. */
     protected Term(Term other) {
+        super(other.description(), other.ownership);
         this.ownership = other.ownership;
         this.stop = other.stop;
         this.loss = other.loss;
@@ -55,7 +55,7 @@ public class Term implements Leadership {
         }
     }
 
-    /** Gives the leadership back; see {@link Ownership#closeAsync()}. */
+    /** Gives the leadership back; see {@link TicketLease#closeAsync()}. */
     CompletableFuture<Void> release() {
         return ownership.closeAsync();
     }
@@ -77,48 +77,8 @@ public class Term implements Leadership {
     }
 
     @Override
-    public long token() {
-        return ownership.token();
-    }
-
-    @Override
-    public Lease.State state() {
-        return ownership.state();
-    }
-
-    @Override
-    public boolean isHeld() {
-        return ownership.isHeld();
-    }
-
-    @Override
-    public void ensureHeld() {
-        ownership.ensureHeld();
-    }
-
-    @Override
-    public void ensureHeld(Duration atLeast) {
-        ownership.ensureHeld(atLeast);
-    }
-
-    @Override
-    public Duration remaining() {
-        return ownership.remaining();
-    }
-
-    @Override
-    public Guard guard() {
-        return ownership.guard();
-    }
-
-    @Override
     public Subscription onLost(Consumer<LossCause> callback) {
         requireNonNull(callback, "callback");
         return loss.add(callback);
-    }
-
-    @Override
-    public String toString() {
-        return ownership.toString();
     }
 }

@@ -5,6 +5,7 @@ import io.quorate.QuorateException;
 import io.quorate.SessionExpiredException;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.lease.Lease.LossCause;
+import io.quorate.lease.WaitQueue.Observer;
 import io.quorate.recipe.CallbackExecutor;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
@@ -33,40 +34,13 @@ import org.slf4j.Logger;
  *
  * @param <T> what the user gets
  */
-public final class Acquisition<T> {
+final class Acquisition<T> {
 
     private static final Logger log = EscapingLogger.of(Acquisition.class);
 
-    /**
-     * Observes one acquisition attempt. Methods run on the event loop, except for the last call, which may come from
-     * any thread.
-     */
-    public interface Observer {
-
-        /** Ignores everything. */
-        Observer NONE = new Observer() {};
-
-        /** The attempt has a session, whose ticker measures its time. Called again for each further session. */
-        default void began(Session session) {}
-
-        /**
-         * The turn has come.
-         *
-         * @param others how many other tickets the session knows in the queue
-         */
-        default void granted(Ownership ownership, int others) {}
-
-        /** The lease was lost or released. Called once. */
-        default void ended(long token, LossCause cause) {}
-
-        /** The attempt is over without a grant. */
-        default void notGranted() {}
-    }
-
     private final RecipeContext context;
-    private final Claim claim;
+    private final TicketSpec spec;
     private final boolean onlyAtOnce;
-    private final Executor callbacks;
     private final Executor completion;
     private final Observer observer;
     private final Function<Optional<List<Ownership>>, T> toResult;
@@ -84,30 +58,27 @@ public final class Acquisition<T> {
      * Creates an attempt; {@link #begin()} makes it.
      *
      * @param onlyAtOnce whether to give up instead of waiting
-     * @param callbacks runs the callbacks of the lease
      * @param completion completes the result, and with it everything that the user made dependent on it
      * @param toResult makes the result of the ownerships, one for each queue; of nothing if the attempt has given up
      *     instead of waiting
      */
-    public Acquisition(
+    Acquisition(
             RecipeContext context,
-            Claim claim,
+            TicketSpec spec,
             boolean onlyAtOnce,
-            Executor callbacks,
             Executor completion,
             Observer observer,
             Function<Optional<List<Ownership>>, T> toResult) {
         this.context = context;
-        this.claim = claim;
+        this.spec = spec;
         this.onlyAtOnce = onlyAtOnce;
-        this.callbacks = callbacks;
         this.completion = completion;
         this.observer = observer;
         this.toResult = toResult;
     }
 
     /** Makes the attempt and returns the result. */
-    public CompletableFuture<T> begin() {
+    CompletableFuture<T> begin() {
         result.whenComplete((value, failure) -> {
             if (!delivered) {
                 observer.notGranted();
@@ -119,13 +90,13 @@ public final class Acquisition<T> {
     }
 
     /** Returns whether the attempt has its place in the queue, and others are ahead. */
-    public boolean isWaiting() {
+    boolean isWaiting() {
         Round current = round;
         return current != null && queued && current.live.session().state() == SessionState.CONNECTED;
     }
 
     /** Returns what is known about the reason why there is no result yet, in words. */
-    public String whyNotYet() {
+    String whyNotYet() {
         Round current = round;
         if (current == null) {
             return "the backend did not answer";
@@ -155,8 +126,8 @@ public final class Acquisition<T> {
 
         Round(SessionQueues live) {
             this.live = live;
-            this.parts = new ArrayList<>(claim.queues().size());
-            for (Key queue : claim.queues()) {
+            this.parts = new ArrayList<>(spec.queues().size());
+            for (Key queue : spec.queues()) {
                 parts.add(new Part(queue));
             }
         }
@@ -167,7 +138,7 @@ public final class Acquisition<T> {
             private @Nullable Ownership ownership;
 
             Part(Key queue) {
-                super(queue, claim.rule());
+                super(queue, spec.rule());
             }
 
             @Override
@@ -182,11 +153,11 @@ public final class Acquisition<T> {
             @Override
             Ownership own(Ticket granted) {
                 return new Ownership(
-                        claim.what(),
+                        spec.description(),
                         live.session(),
                         granted,
-                        claim.policy(),
-                        callbacks,
+                        spec.policy(),
+                        context.callbackExecutor(),
                         cause -> ended(granted, cause));
             }
 
@@ -240,7 +211,7 @@ public final class Acquisition<T> {
             if (areHeld(all)) {
                 over = true;
                 held.set(true);
-                observer.granted(all.get(0), othersInQueue());
+                observer.granted(all.get(0).token(), othersInQueue());
                 complete(all);
             } else if (giveUp()) {
                 // One of them was lost during the wait for the others.
@@ -260,7 +231,7 @@ public final class Acquisition<T> {
         private void ended(Ticket ticket, LossCause cause) {
             if (held.compareAndSet(true, false)) {
                 if (cause != LossCause.RELEASED && cause != LossCause.SESSION_CLOSED) {
-                    log.warn("Lost {} under token {}: {}", claim.what(), ticket.revision(), cause.description());
+                    log.warn("Lost {} under token {}: {}", spec.description(), ticket.revision(), cause.description());
                 }
                 observer.ended(ticket.revision(), cause);
             }
@@ -290,7 +261,7 @@ public final class Acquisition<T> {
      * waiting.
      */
     private void complete(List<Ownership> all) {
-        CallbackExecutor.deliver(completion, claim.what(), () -> deliver(all), refusal -> giveBack(all, refusal));
+        CallbackExecutor.deliver(completion, spec.description(), () -> deliver(all), refusal -> giveBack(all, refusal));
     }
 
     private void deliver(List<Ownership> all) {
@@ -374,11 +345,11 @@ public final class Acquisition<T> {
         observer.began(live.session());
         if (onlyAtOnce) {
             // A look costs the backend no write. The answer is mostly no for clients that only try.
-            new TryAcquireCheck(live.session(), claim).begin().whenComplete((sharing, failure) -> {
+            new TryAcquireCheck(live.session(), spec).begin().whenComplete((sharing, failure) -> {
                 if (sharing == null) {
                     endedBy(Failures.of(failure));
                 } else if (sharing.isPresent()) {
-                    claim.queues().forEach(queue -> live.noteSharing(queue, sharing.get()));
+                    spec.queues().forEach(queue -> live.noteSharing(queue, sharing.get()));
                     join(live);
                 } else {
                     nothing();
@@ -398,11 +369,11 @@ public final class Acquisition<T> {
         heldHere = false;
         round = next;
         try {
-            QueueSetting setting = claim.setting();
+            QueueSetting setting = spec.setting();
             if (setting != null) {
-                claim.queues().forEach(queue -> live.watchSetting(queue, setting));
+                spec.queues().forEach(queue -> live.watchSetting(queue, setting));
             }
-            live.join(next.parts, claim.label(), claim.note());
+            live.join(next.parts, spec.label(), spec.note());
         } catch (Throwable e) {
             endedBy(Failures.of(e));
             return;

@@ -2,9 +2,11 @@ package io.quorate.lease;
 
 import static io.quorate.internal.Printable.printable;
 
+import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.SessionId;
 import io.quorate.internal.Printable;
+import io.quorate.spi.TicketName;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -18,7 +20,7 @@ import java.util.Optional;
  * @param mode which other contenders it excludes
  * @param permits how many permits of a semaphore it holds or waits for; 1 for everything else
  * @param address the address that a candidate for leadership has announced, if any
- * @param ticket the entry in the backend that stands for its place in the queue
+ * @param ticket the key of its ticket in the backend
  */
 public record Contender(
         String owner,
@@ -34,6 +36,31 @@ public record Contender(
     public Contender {
         owner = printable(owner);
         address = address.map(text -> printable(text));
+    }
+
+    /** Reads a ticket that excludes all others, such as that of a lock or a leadership. */
+    public static Contender of(Entry ticket) {
+        return of(ticket, Mode.EXCLUSIVE, 1);
+    }
+
+    /** Reads a ticket, with the mode and the permits that its label states. */
+    static Contender of(Entry ticket, Mode mode, int permits) {
+        TicketNote note = TicketNote.of(ticket.value());
+        SessionId session = ticket.owner();
+        return new Contender(
+                note.owner(),
+                session == null ? new SessionId(0) : session,
+                ticket.createRevision(),
+                ticket.createdAt(),
+                note.isShared() ? Mode.SHARED : mode,
+                permits,
+                note.field(TicketNote.ADDRESS),
+                ticket.key());
+    }
+
+    /** Returns the {@linkplain WaitQueue#withLabel label} of the ticket, or the empty text if its key has none. */
+    public String label() {
+        return TicketName.parse(ticket.name()).map(TicketName::label).orElse("");
     }
 
     /** Which other contenders a holder excludes. */

@@ -8,65 +8,81 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides whether it is the turn of a place in a queue, and if not, for which tickets it waits.
+ * Decides whether a ticket in a {@link WaitQueue} is granted, and if not, which tickets block it. All clients of a
+ * queue must use the same rule.
  *
- * <p>A rule must be monotone in two ways. First, if a place has to wait, the session's places behind it have to wait as
- * well. So the session judges its places from the front, and stops at the first one that has to wait. Second, a place
- * keeps its turn when others leave. The list of the tickets ahead may contain some that have left, and the rule is then
- * only too careful.
+ * <p>A rule must be monotone in two ways. First, if a ticket has to wait, the tickets of the same session behind it
+ * have to wait as well. So a session evaluates its tickets from the front, and stops at the first one that is blocked.
+ * Second, a ticket stays granted when others leave. The list of the tickets ahead may contain some that have left, and
+ * the rule is then only too careful.
+ *
+ * <p>A rule runs on the event loop, possibly many times for one ticket. It must be fast and depend on its argument
+ * only. If it throws, the acquisition fails.
  */
 @FunctionalInterface
 public interface GrantRule {
 
-    /** Mutual exclusion: it is the turn of the first ticket only. */
+    /** Mutual exclusion: grants only the first ticket. */
     GrantRule FIRST_ONLY = queue -> queue.ahead().isEmpty()
-            ? Decision.turn()
-            : Decision.behind(List.of(queue.ahead().get(queue.ahead().size() - 1)));
+            ? Decision.granted()
+            : Decision.blockedBy(List.of(queue.ahead().get(queue.ahead().size() - 1)));
 
-    /** Judges a place by the tickets ahead of it. */
+    /** Evaluates a ticket by its label and the tickets ahead of it. */
     Decision evaluate(QueueState queue);
 
-    /**
-     * The known tickets ahead of a place.
-     *
-     * @param ahead the tickets ahead, in the order of the queue; some of them may have left
-     * @param sharing those of them that had an exclusive turn and share it now
-     * @param setting the entry on which the rule depends; empty if there is none, or if the session has not read it yet
-     */
-    record QueueState(List<QueueEntry> ahead, Set<QueueEntry> sharing, Optional<Entry> setting) {}
+    /** Returns the mode that a {@link QueueView} shows for a label. By default it is exclusive. */
+    default Contender.Mode mode(String label) {
+        return Contender.Mode.EXCLUSIVE;
+    }
 
-    /** The decision of a rule about a place. */
+    /** Returns the permits that a {@link QueueView} shows for a label. By default it is 1. */
+    default int permits(String label) {
+        return 1;
+    }
+
+    /**
+     * The queue as one ticket sees it.
+     *
+     * @param label the label of that ticket
+     * @param ahead the tickets ahead, in the order of the queue; some of them may have left
+     * @param sharing those of them that are known to {@linkplain TicketLease#share share} their grant
+     * @param setting the {@linkplain WaitQueue.Builder#setting entry} on which the rule depends; empty if there is
+     *     none, or if the session has not read it yet
+     */
+    record QueueState(String label, List<QueueEntry> ahead, Set<QueueEntry> sharing, Optional<Entry> setting) {}
+
+    /** The decision of a rule about a ticket. */
     sealed interface Decision {
 
-        /** It is its turn. */
-        record Turn() implements Decision {}
+        /** The ticket is granted. */
+        record Granted() implements Decision {}
 
         /**
-         * It waits.
+         * The ticket waits.
          *
-         * @param blockers some of the tickets ahead: as long as all of them exist, the place has to wait. Empty if it
-         *     waits for the setting
+         * @param blockers some of the tickets ahead: as long as all of them exist, the ticket has to wait. Empty only
+         *     if it waits for the setting
          */
-        record Behind(List<QueueEntry> blockers) implements Decision {}
+        record Blocked(List<QueueEntry> blockers) implements Decision {}
 
         /**
-         * It will never have its turn.
+         * The ticket will never be granted.
          *
-         * @param cause why
+         * @param cause the failure of the acquisition
          */
         record Refused(QuorateException cause) implements Decision {}
 
-        /** Returns that it is the turn of the place. */
-        static Decision turn() {
-            return new Turn();
+        /** Returns the decision to grant the ticket. */
+        static Decision granted() {
+            return new Granted();
         }
 
-        /** Returns that it waits. */
-        static Decision behind(List<QueueEntry> blockers) {
-            return new Behind(List.copyOf(blockers));
+        /** Returns the decision to wait until one of some tickets leaves, or until the setting changes. */
+        static Decision blockedBy(List<QueueEntry> blockers) {
+            return new Blocked(List.copyOf(blockers));
         }
 
-        /** Returns that it will never have its turn. */
+        /** Returns the decision to fail the acquisition. */
         static Decision refused(QuorateException cause) {
             return new Refused(cause);
         }

@@ -3,7 +3,6 @@ package io.quorate.lease;
 import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.CommitResult;
 import io.quorate.Guard;
@@ -36,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * one compare-and-set. It then calls the callbacks and gives the ticket back. Everything else happens on the session's
  * event loop.
  */
-public final class Ownership implements LockLease {
+final class Ownership implements TicketLease {
 
     private final String what;
     private final Session session;
@@ -74,7 +73,7 @@ public final class Ownership implements LockLease {
      * @param onEnd called once when the ownership ends, also by a release. The thread that ends it calls this after it
      *     has changed the state and requested the removal of the ticket. It must not wait
      */
-    public Ownership(
+    Ownership(
             String what,
             Session session,
             Ticket ticket,
@@ -101,7 +100,7 @@ public final class Ownership implements LockLease {
         awaitDeadline();
     }
 
-    /** Returns the session of the ticket. */
+    @Override
     public Session session() {
         return session;
     }
@@ -153,7 +152,7 @@ public final class Ownership implements LockLease {
     }
 
     /** Does what {@link Lease#ensureHeld(Duration)} promises, for any lease. */
-    public static void ensureHeld(Lease lease, String what, Duration atLeast) {
+    static void ensureHeld(Lease lease, String what, Duration atLeast) {
         if (atLeast.isNegative()) {
             throw new IllegalArgumentException("the time must not be negative, but is " + atLeast);
         }
@@ -180,29 +179,23 @@ public final class Ownership implements LockLease {
         return loss.add(callback);
     }
 
-    /** Returns why the ownership has ended; empty while it has not. */
+    @Override
     public Optional<LossCause> lossCause() {
         return Optional.ofNullable(end.get());
     }
 
-    /**
-     * Returns a guard that holds only as long as the ticket is exactly as it was taken: not deleted, and not shared.
-     */
+    @Override
     public Guard exactGuard() {
         return new Guard.Unchanged(ticket.key(), ticket.revision());
     }
 
-    /**
-     * Writes into the ticket that it shares its turn from now on, unless that has been done.
-     *
-     * @param owner the name to keep in it
-     */
-    public CompletableFuture<CommitResult> share(Bytes owner) {
+    @Override
+    public CompletableFuture<CommitResult> share(TicketNote note) {
         return Failures.commit(
                 session,
                 Commit.builder()
                         .guard(guard())
-                        .update(ticket.key(), TicketNote.sharing(owner))
+                        .update(ticket.key(), note.shared().toBytes())
                         .build());
     }
 
@@ -261,7 +254,7 @@ public final class Ownership implements LockLease {
         doubtful = false;
     }
 
-    /** Ends the ownership, unless it has ended already. Called by any thread. */
+    @Override
     public void lose(LossCause cause) {
         if (!end.compareAndSet(null, cause)) {
             return;

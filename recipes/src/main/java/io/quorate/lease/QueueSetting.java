@@ -9,4 +9,4 @@ import io.quorate.Key;
  * @param key where it is
  * @param initial its value until a client changes it
  */
-public record QueueSetting(Key key, Bytes initial) {}
+record QueueSetting(Key key, Bytes initial) {}

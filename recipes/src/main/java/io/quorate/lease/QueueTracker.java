@@ -567,7 +567,7 @@ final class QueueTracker {
 
         void open() {
             if (watch == null) {
-                watch = Watches.open(session, entry.key(), Watch.Scope.ENTRY, this);
+                watch = EventLoopWatches.open(session, entry.key(), Watch.Scope.ENTRY, this);
             }
         }
 
@@ -610,7 +610,7 @@ final class QueueTracker {
         }
 
         private void seen(Entry found) {
-            if (TicketNote.of(found.value()).sharing() && sharing.add(entry)) {
+            if (TicketNote.of(found.value()).isShared() && sharing.add(entry)) {
                 listener.othersChanged();
             }
         }
@@ -652,7 +652,7 @@ final class QueueTracker {
         private @Nullable Subscription watch;
 
         void open() {
-            watch = Watches.open(session, queue, Watch.Scope.QUEUE, this);
+            watch = EventLoopWatches.open(session, queue, Watch.Scope.QUEUE, this);
         }
 
         void close() {

@@ -1,7 +1,15 @@
 package io.quorate.lease;
 
+import io.quorate.Entry;
+import io.quorate.lease.GrantRule.Decision;
+import io.quorate.lease.GrantRule.QueueState;
+import io.quorate.spi.QueueEntry;
+import io.quorate.spi.TicketName;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -16,6 +24,34 @@ public record QueueView(List<Contender> holders, List<Contender> waiters) {
     public QueueView {
         holders = List.copyOf(holders);
         waiters = List.copyOf(waiters);
+    }
+
+    /**
+     * Separates the holders of a queue from its waiters.
+     *
+     * @param entries the children of the queue, in order
+     * @param setting the entry on which the rule depends, if there is one
+     */
+    static QueueView of(List<Entry> entries, Optional<Entry> setting, GrantRule rule) {
+        List<QueueEntry> ahead = new ArrayList<>();
+        Set<QueueEntry> sharing = new HashSet<>();
+        List<Contender> holders = new ArrayList<>();
+        List<Contender> waiters = new ArrayList<>();
+        for (Entry entry : entries) {
+            Optional<TicketName> name = TicketName.parse(entry.key().name());
+            if (name.isEmpty()) {
+                continue;
+            }
+            String label = name.get().label();
+            boolean holds = rule.evaluate(new QueueState(label, ahead, sharing, setting)) instanceof Decision.Granted;
+            (holds ? holders : waiters).add(Contender.of(entry, rule.mode(label), rule.permits(label)));
+            QueueEntry ticket = new QueueEntry(entry.key(), name.get());
+            ahead.add(ticket);
+            if (TicketNote.of(entry.value()).isShared()) {
+                sharing.add(ticket);
+            }
+        }
+        return new QueueView(holders, waiters);
     }
 
     /** Returns the first holder, or empty if there is none. */

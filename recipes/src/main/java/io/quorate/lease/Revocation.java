@@ -8,6 +8,7 @@ import io.quorate.SessionClosedException;
 import io.quorate.Subscription;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.recipe.Failures;
+import io.quorate.recipe.Fields;
 import io.quorate.spi.Session;
 import io.quorate.spi.Ticket;
 import io.quorate.spi.Watch;
@@ -30,34 +31,33 @@ import org.slf4j.Logger;
  * @param requestedBy the owner name of the client that asks
  * @param reason why
  */
-public record Revocation(long upTo, String requestedBy, String reason) {
+record Revocation(long upTo, String requestedBy, String reason) {
 
     private static final Logger log = EscapingLogger.of(Revocation.class);
 
     /** The entry's name in the queue; no ticket has one like it. */
     private static final String SEGMENT = "~revocation";
 
+    private static final String HEADING = "quorate revocation 1";
+
     /** Returns where the request for a queue is. */
-    public static Key key(Key queue) {
+    static Key key(Key queue) {
         return queue.child(SEGMENT);
     }
 
-    /** Returns the form in which it is stored: three parts, of which the first two cannot contain the separator. */
-    public Bytes toBytes() {
-        return Bytes.utf8(upTo + "\n" + requestedBy + "\n" + reason);
+    Bytes toBytes() {
+        return new Fields()
+                .put("upTo", upTo)
+                .put("requestedBy", requestedBy)
+                .put("reason", reason)
+                .format(HEADING);
     }
 
-    /** Reads what is stored; empty if it is something else. */
+    /** Reads a stored request; empty if the value has another form. A request without a valid token asks no holder. */
     static Optional<Revocation> of(@Nullable Bytes value) {
-        String[] parts = value == null ? new String[0] : value.utf8().split("\n", 3);
-        if (parts.length < 3) {
-            return Optional.empty();
-        }
-        try {
-            return Optional.of(new Revocation(Long.parseLong(parts[0]), parts[1], parts[2]));
-        } catch (NumberFormatException e) {
-            return Optional.empty();
-        }
+        return Optional.ofNullable(value)
+                .flatMap(stored -> Fields.parse(HEADING, stored))
+                .map(fields -> new Revocation(fields.number("upTo"), fields.get("requestedBy"), fields.get("reason")));
     }
 
     /** A holder's watch for requests. Its state is touched on the event loop only. */
@@ -81,7 +81,7 @@ public record Revocation(long upTo, String requestedBy, String reason) {
         /** Begins to watch. On the event loop. */
         void open() {
             if (!closed) {
-                watch = Watches.open(session, key(ticket.queue()), Watch.Scope.ENTRY, this);
+                watch = EventLoopWatches.open(session, key(ticket.queue()), Watch.Scope.ENTRY, this);
             }
         }
 

@@ -18,7 +18,7 @@ import java.util.concurrent.RejectedExecutionException;
 /**
  * The queues in which one session has tickets. Confined to the session's event loop, except for {@link #session()}.
  *
- * <p>A {@link WaitingLine} keeps its state for a few seconds after the last use, because clients often acquire the same
+ * <p>A {@link LocalQueue} keeps its state for a few seconds after the last use, because clients often acquire the same
  * lock again soon. The number of idle lines is bounded.
  */
 final class SessionQueues {
@@ -30,7 +30,7 @@ final class SessionQueues {
     private static final int MAX_IDLE = 64;
 
     private final Session session;
-    private final Map<Key, WaitingLine> lines = new LinkedHashMap<>();
+    private final Map<Key, LocalQueue> lines = new LinkedHashMap<>();
     private boolean sweeping;
 
     /** How many lines there may be before the idle ones are counted again. */
@@ -54,13 +54,13 @@ final class SessionQueues {
 
     /** Returns how many tickets are in a queue as far as the session knows; zero if it has none there. */
     int sizeOf(Key queue) {
-        WaitingLine line = lines.get(queue);
+        LocalQueue line = lines.get(queue);
         return line == null ? 0 : line.size();
     }
 
     /** Returns whether the session has its turn in a queue. */
     boolean isHeldHere(Key queue) {
-        WaitingLine line = lines.get(queue);
+        LocalQueue line = lines.get(queue);
         return line != null && line.isHeldHere();
     }
 
@@ -106,7 +106,7 @@ final class SessionQueues {
 
     private boolean isCrowded(List<Key> queues) {
         for (Key queue : queues) {
-            WaitingLine line = lines.get(queue);
+            LocalQueue line = lines.get(queue);
             if (line == null || !line.isCrowded()) {
                 return false;
             }
@@ -114,10 +114,10 @@ final class SessionQueues {
         return true;
     }
 
-    private WaitingLine line(Key queue) {
-        WaitingLine line = lines.remove(queue);
+    private LocalQueue line(Key queue) {
+        LocalQueue line = lines.remove(queue);
         if (line == null) {
-            line = new WaitingLine(session, queue);
+            line = new LocalQueue(session, queue);
         }
         // Put in again at the end, so that the order of the map is that of the last use.
         lines.put(queue, line);
@@ -125,7 +125,7 @@ final class SessionQueues {
     }
 
     void leave(Waiter place) {
-        WaitingLine line = lines.get(place.queue);
+        LocalQueue line = lines.get(place.queue);
         if (line != null) {
             line.leave(place);
         }
@@ -144,7 +144,7 @@ final class SessionQueues {
     }
 
     private void tell(SessionState state) {
-        List<WaitingLine> all = List.copyOf(lines.values());
+        List<LocalQueue> all = List.copyOf(lines.values());
         if (state.isTerminal()) {
             // A place that hears of the end from one line leaves the others, too, so first end all of them.
             all.forEach(line -> line.sessionEnds(state));
@@ -157,11 +157,11 @@ final class SessionQueues {
             // Counting takes time in proportion to the lines, and this is part of every acquisition.
             return;
         }
-        long idle = lines.values().stream().filter(WaitingLine::isIdle).count();
+        long idle = lines.values().stream().filter(LocalQueue::isIdle).count();
         linesBeforeCount = MAX_IDLE + 2 * (lines.size() - (int) idle);
         var each = lines.values().iterator();
         while (idle > MAX_IDLE && each.hasNext()) {
-            WaitingLine line = each.next();
+            LocalQueue line = each.next();
             if (line.isIdle()) {
                 each.remove();
                 line.close();

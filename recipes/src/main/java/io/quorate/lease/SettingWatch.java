@@ -46,7 +46,7 @@ final class SettingWatch implements WatchListener {
         this.place = place;
         this.onChange = onChange;
         this.whenUnknowable = whenUnknowable;
-        this.watch = Watches.open(session, place.key(), Watch.Scope.ENTRY, this);
+        this.watch = EventLoopWatches.open(session, place.key(), Watch.Scope.ENTRY, this);
     }
 
     /** Returns the setting, if it is known. */

@@ -1,70 +1,115 @@
 package io.quorate.lease;
 
+import static io.quorate.internal.Printable.printable;
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.Bytes;
-import io.quorate.Entry;
-import io.quorate.SessionId;
-import java.util.Arrays;
-import java.util.List;
+import io.quorate.recipe.Fields;
+import io.quorate.recipe.RecipeContext;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The value of a ticket: the name of its owner, and notes behind it. A NUL separates them, which no owner name
- * contains.
+ * The value of a ticket: the name of its owner, and further fields that its recipe defines. Immutable.
  *
- * @param owner the name of the owner
- * @param address the address that a candidate for leadership announces
- * @param sharing whether the ticket shares its turn though its label says that it does not
+ * <p>A note without further fields is stored as the bare name, which any tool can show. Other notes are stored as
+ * {@link Fields}. Reading never fails. A value of another form has no fields, so it can only make a waiter wait longer.
  */
-public record TicketNote(String owner, Optional<String> address, boolean sharing) {
+public final class TicketNote {
 
-    private static final String SEPARATOR = "\0";
-    private static final String ADDRESS = "at ";
-    private static final String SHARING = "shared";
+    /** The field that {@link Contender#address()} shows. */
+    public static final String ADDRESS = "address";
 
-    /** Reads the value of a ticket. */
+    private static final String HEADING = "quorate ticket 1";
+    private static final String OWNER = "owner";
+
+    /** Present if the ticket shares its grant although its label says that it does not. */
+    private static final String SHARED = "shared";
+
+    private final String owner;
+    private final Map<String, String> fields;
+
+    private TicketNote(String owner, Map<String, String> fields) {
+        this.owner = owner;
+        this.fields = fields;
+    }
+
+    /** Returns a note without further fields. Pass {@link RecipeContext#ownerName()}. */
+    public static TicketNote ownedBy(String owner) {
+        return new TicketNote(requireNonNull(owner, "owner"), Map.of());
+    }
+
+    /** Reads the value of a ticket. If it is not a note, the text before its first control character is the owner. */
     public static TicketNote of(@Nullable Bytes value) {
         if (value == null) {
-            return new TicketNote("(unknown)", Optional.empty(), false);
+            return ownedBy("(unknown)");
         }
-        List<String> parts = Arrays.asList(value.utf8().split(SEPARATOR, -1));
-        List<String> notes = parts.subList(1, parts.size());
-        Optional<String> address = notes.stream()
-                .filter(note -> note.startsWith(ADDRESS))
-                .map(note -> note.substring(ADDRESS.length()))
-                .findFirst();
-        return new TicketNote(parts.get(0), address, notes.contains(SHARING));
+        String text = value.utf8();
+        int end = 0;
+        while (end < text.length() && !Character.isISOControl(text.charAt(end))) {
+            end++;
+        }
+        Optional<Fields> stored = end == text.length() ? Optional.empty() : Fields.parse(HEADING, value);
+        if (stored.isEmpty()) {
+            return ownedBy(text.substring(0, end));
+        }
+        Map<String, String> fields = new TreeMap<>(stored.get().toMap());
+        fields.remove(OWNER);
+        return new TicketNote(stored.get().get(OWNER), fields);
     }
 
-    /** Returns the value of a ticket that shares its turn from now on. */
-    public static Bytes sharing(Bytes owner) {
-        return new TicketNote(owner.utf8(), Optional.empty(), true).toBytes();
+    /** Returns the name of the ticket's owner. It is foreign text: escape it before you log it. */
+    public String owner() {
+        return owner;
     }
 
-    /** Returns the value of a ticket with this note. */
-    public Bytes toBytes() {
-        return Bytes.utf8(owner
-                + address.map(text -> SEPARATOR + ADDRESS + text).orElse("")
-                + (sharing ? SEPARATOR + SHARING : ""));
+    /** Returns a field; empty if the note lacks it. */
+    public Optional<String> field(String name) {
+        return Optional.ofNullable(fields.get(name));
     }
 
     /**
-     * Returns what a ticket says about its owner.
+     * Returns this note with a further field, or with another value for it.
      *
-     * @param mode the mode that its label states
-     * @param permits how many permits it takes
+     * @param name lower-case letters from a to z; neither {@code owner} nor {@code shared}
+     * @throws IllegalArgumentException if the name has another form
      */
-    public static Contender contender(Entry ticket, Contender.Mode mode, int permits) {
-        TicketNote note = of(ticket.value());
-        SessionId session = ticket.owner();
-        return new Contender(
-                note.owner,
-                session == null ? new SessionId(0) : session,
-                ticket.createRevision(),
-                ticket.createdAt(),
-                note.sharing ? Contender.Mode.SHARED : mode,
-                permits,
-                note.address,
-                ticket.key());
+    public TicketNote with(String name, String value) {
+        boolean letters = !name.isEmpty() && name.chars().allMatch(c -> c >= 'a' && c <= 'z');
+        if (!letters || name.equals(OWNER) || name.equals(SHARED)) {
+            throw new IllegalArgumentException(printable(
+                    "the name of a field consists of a-z and is neither 'owner' nor 'shared', but is '" + name + "'"));
+        }
+        return put(name, requireNonNull(value, "value"));
+    }
+
+    /** Returns the value to store in the ticket. */
+    public Bytes toBytes() {
+        if (fields.isEmpty()) {
+            return Bytes.utf8(owner);
+        }
+        Fields stored = new Fields().put(OWNER, owner);
+        fields.forEach(stored::put);
+        return stored.format(HEADING);
+    }
+
+    TicketNote withOwner(String other) {
+        return new TicketNote(other, fields);
+    }
+
+    TicketNote shared() {
+        return put(SHARED, "true");
+    }
+
+    boolean isShared() {
+        return "true".equals(fields.get(SHARED));
+    }
+
+    private TicketNote put(String name, String value) {
+        Map<String, String> more = new TreeMap<>(fields);
+        more.put(name, value);
+        return new TicketNote(owner, more);
     }
 }

@@ -25,12 +25,12 @@ import java.util.concurrent.CompletableFuture;
 final class TryAcquireCheck {
 
     private final Session session;
-    private final Claim claim;
+    private final TicketSpec spec;
     private final Set<QueueEntry> sharing = new HashSet<>();
 
-    TryAcquireCheck(Session session, Claim claim) {
+    TryAcquireCheck(Session session, TicketSpec spec) {
         this.session = session;
-        this.claim = claim;
+        this.spec = spec;
     }
 
     /**
@@ -40,9 +40,11 @@ final class TryAcquireCheck {
     CompletableFuture<Optional<Set<QueueEntry>>> begin() {
         CompletableFuture<Optional<Entry>> setting = setting();
         List<CompletableFuture<Boolean>> looks = new ArrayList<>();
-        for (Key queue : claim.queues()) {
+        for (Key queue : spec.queues()) {
             looks.add(session.list(queue, Listing.Content.KEYS, Read.SYNCED)
-                    .thenCombine(setting, (listing, known) -> new QueueState(tickets(listing.keys()), Set.of(), known))
+                    .thenCombine(
+                            setting,
+                            (listing, known) -> new QueueState(spec.label(), tickets(listing.keys()), Set.of(), known))
                     .thenCompose(this::isFree));
         }
         return CompletableFuture.allOf(looks.toArray(CompletableFuture<?>[]::new))
@@ -51,7 +53,7 @@ final class TryAcquireCheck {
     }
 
     private CompletableFuture<Optional<Entry>> setting() {
-        QueueSetting setting = claim.setting();
+        QueueSetting setting = spec.setting();
         if (setting == null) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
@@ -65,21 +67,21 @@ final class TryAcquireCheck {
     }
 
     private CompletableFuture<Boolean> isFree(QueueState standing) {
-        Decision verdict = claim.rule().evaluate(standing);
-        if (verdict instanceof Decision.Behind behind && behind.blockers().size() == 1) {
+        Decision verdict = spec.rule().evaluate(standing);
+        if (verdict instanceof Decision.Blocked behind && behind.blockers().size() == 1) {
             QueueEntry blocker = behind.blockers().get(0);
-            QueueState shared = new QueueState(standing.ahead(), Set.of(blocker), standing.setting());
-            if (claim.rule().evaluate(shared) instanceof Decision.Turn) {
+            QueueState shared = new QueueState(spec.label(), standing.ahead(), Set.of(blocker), standing.setting());
+            if (spec.rule().evaluate(shared) instanceof Decision.Granted) {
                 return session.get(blocker.key(), Read.SYNCED).thenApply(found -> shares(blocker, found));
             }
         }
         // A request that can never be granted fails when it queues up.
-        return CompletableFuture.completedFuture(!(verdict instanceof Decision.Behind));
+        return CompletableFuture.completedFuture(!(verdict instanceof Decision.Blocked));
     }
 
     private boolean shares(QueueEntry blocker, Optional<Entry> found) {
         boolean shares =
-                found.map(entry -> TicketNote.of(entry.value()).sharing()).orElse(true);
+                found.map(entry -> TicketNote.of(entry.value()).isShared()).orElse(true);
         if (shares) {
             sharing.add(blocker);
         }

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A place of this process in a queue, from the request for its ticket until the grant or the end of the wait.
  *
- * <p>The {@link WaitingLine} of the queue reports what happens to it. After {@link #hasToWait()}, which may be left
- * out, exactly one of the other reports follows. Confined to the session's event loop.
+ * <p>The {@link LocalQueue} of the queue reports what happens to it. After {@link #hasToWait()}, which may be left out,
+ * exactly one of the other reports follows. Confined to the session's event loop.
  */
 abstract class Waiter {
 

@@ -1,8 +1,15 @@
 package io.quorate.lock;
 
+import io.quorate.Key;
+import io.quorate.Watcher;
 import io.quorate.lease.Acquirable;
 import io.quorate.lease.Contended;
+import io.quorate.lease.GrantRule;
 import io.quorate.lease.LockLease;
+import io.quorate.lease.QueueView;
+import io.quorate.lease.WaitQueue;
+import io.quorate.recipe.RecipeHost;
+import java.util.SortedMap;
 import java.util.concurrent.locks.Lock;
 
 /**
@@ -13,6 +20,14 @@ import java.util.concurrent.locks.Lock;
  * Each acquisition returns its own lease, so the lock is not re-entrant; see {@link #asJavaLock()}.
  */
 public interface DistributedLock extends Acquirable<LockLease>, Contended {
+
+    /** The key above the queues of all locks. */
+    Key ROOT = Key.of("/locks");
+
+    /** Watches the holders and waiters of all locks, by their names. For tools. */
+    static Watcher<SortedMap<String, QueueView>> watchAll(RecipeHost host) {
+        return WaitQueue.watchAll(host, ROOT, GrantRule.FIRST_ONLY);
+    }
 
     /**
      * Returns a new view of this lock as a {@link Lock}: owned by a thread, without conditions, and re-entrant through

@@ -1,10 +1,16 @@
 package io.quorate.lock;
 
 import io.quorate.Guard;
+import io.quorate.Key;
 import io.quorate.TimeoutExceededException;
+import io.quorate.Watcher;
 import io.quorate.lease.Acquirable;
 import io.quorate.lease.Contended;
 import io.quorate.lease.LockLease;
+import io.quorate.lease.QueueView;
+import io.quorate.lease.WaitQueue;
+import io.quorate.recipe.RecipeHost;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -28,6 +34,14 @@ import java.util.concurrent.CompletableFuture;
  * <p>It shares nothing with a lock of the same name from {@link io.quorate.Quorate#lock(String)}.
  */
 public interface DistributedReadWriteLock extends Contended {
+
+    /** The key above the queues of all read-write locks. */
+    Key ROOT = Key.of("/read-write-locks");
+
+    /** Watches the holders and waiters of all read-write locks, by their names. For tools. */
+    static Watcher<SortedMap<String, QueueView>> watchAll(RecipeHost host) {
+        return WaitQueue.watchAll(host, ROOT, new ReadWriteRule());
+    }
 
     /** Returns the side for readers, which excludes writers. */
     Acquirable<LockLease> readLock();

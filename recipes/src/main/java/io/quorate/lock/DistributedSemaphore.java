@@ -1,9 +1,15 @@
 package io.quorate.lock;
 
+import io.quorate.Key;
 import io.quorate.TimeoutExceededException;
+import io.quorate.Watcher;
 import io.quorate.lease.Acquirable;
 import io.quorate.lease.Contended;
 import io.quorate.lease.LockLease;
+import io.quorate.lease.QueueView;
+import io.quorate.lease.WaitQueue;
+import io.quorate.recipe.RecipeHost;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -30,6 +36,17 @@ import java.util.concurrent.CompletableFuture;
  * the same time. A commit with the guard of a lease happens only while the permits of that lease are held.
  */
 public interface DistributedSemaphore extends Acquirable<LockLease>, Contended {
+
+    /** The key above the queues of all semaphores. */
+    Key ROOT = Key.of("/semaphores/queues");
+
+    /** The key above the numbers of permits of all semaphores. */
+    Key PERMITS_ROOT = Key.of("/semaphores/permits");
+
+    /** Watches the holders and waiters of all semaphores, by their names. For tools. */
+    static Watcher<SortedMap<String, QueueView>> watchAll(RecipeHost host) {
+        return WaitQueue.watchAll(host, ROOT, PERMITS_ROOT, new SemaphoreRule("semaphore"));
+    }
 
     /**
      * Returns a view by which each acquisition takes the given number of permits at once.

@@ -2,12 +2,10 @@ package io.quorate.lock;
 
 import static io.quorate.internal.Printable.printable;
 
-import io.quorate.Bytes;
 import io.quorate.Key;
 import io.quorate.lease.Acquirable;
-import io.quorate.lease.Claim;
-import io.quorate.lease.GrantRule;
 import io.quorate.lease.LockLease;
+import io.quorate.lease.WaitQueue;
 import io.quorate.recipe.RecipeContext;
 import java.util.Collection;
 import java.util.HashSet;
@@ -18,26 +16,19 @@ import java.util.concurrent.locks.Lock;
 import java.util.function.Function;
 
 /** A lock whose holder is the first ticket of a queue. */
-public final class QueueLock extends QueueAcquirable<LockLease> implements DistributedLock {
+public final class QueueLock extends WaitQueue implements DistributedLock {
 
-    /** The label of a ticket for an exclusive lock. */
-    private static final String EXCLUSIVE = "x";
+    private final RecipeContext context;
 
-    /** Creates the lock of the given name, whose tickets are in the given queue. */
     public QueueLock(RecipeContext context, String name, Key queue, LockOptions options) {
         super(
-                context,
-                claim(context, name, "lock '" + name + "'", List.of(queue), options),
-                label -> Claimed.EXCLUSIVE,
-                QueueAcquirable::only);
+                WaitQueue.builder(name, queue)
+                        .description("lock '" + name + "'")
+                        .suspensionPolicy(options.suspensionPolicy()),
+                context);
+        this.context = context;
     }
 
-    /**
-     * Returns several locks as one, whose tickets one commit takes.
-     *
-     * @param queueOf returns the queue of the lock of a name
-     * @throws IllegalArgumentException if there is no name, or the same twice
-     */
     public static Acquirable<LockLease> all(
             RecipeContext context, Collection<String> names, Function<String, Key> queueOf, LockOptions options) {
         SortedMap<String, Key> queues = new TreeMap<>();
@@ -46,22 +37,12 @@ public final class QueueLock extends QueueAcquirable<LockLease> implements Distr
             throw new IllegalArgumentException(
                     printable("a multi-lock has different names, at least one, not " + names));
         }
-        String what = "locks " + queues.keySet();
-        Claim claim = claim(context, String.join(" ", queues.keySet()), what, List.copyOf(queues.values()), options);
-        return new QueueAcquirable<>(
-                context, claim, label -> Claimed.EXCLUSIVE, ownerships -> new MultiLease(what, ownerships));
-    }
-
-    private static Claim claim(RecipeContext context, String name, String what, List<Key> queues, LockOptions options) {
-        return new Claim(
-                name,
-                what,
-                queues,
-                EXCLUSIVE,
-                Bytes.utf8(context.ownerName()),
-                GrantRule.FIRST_ONLY,
-                null,
-                options.suspensionPolicy());
+        List<Key> keys = List.copyOf(queues.values());
+        return WaitQueue.builder(String.join(" ", queues.keySet()), keys.get(0))
+                .description("locks " + queues.keySet())
+                .suspensionPolicy(options.suspensionPolicy())
+                .build(context)
+                .togetherWith(keys.subList(1, keys.size()));
     }
 
     @Override

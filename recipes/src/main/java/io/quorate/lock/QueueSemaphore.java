@@ -1,33 +1,29 @@
 package io.quorate.lock;
 
 import static io.quorate.internal.Printable.printable;
-import static java.util.Objects.requireNonNull;
 
-import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.lease.Acquirable;
-import io.quorate.lease.Claim;
 import io.quorate.lease.Contender;
 import io.quorate.lease.LockLease;
-import io.quorate.lease.QueueSetting;
 import io.quorate.lease.QueueView;
+import io.quorate.lease.WaitQueue;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** A semaphore whose holders are the first tickets of a queue, as many as fit into the permits. */
-public final class QueueSemaphore extends QueueAcquirable<LockLease> implements DistributedSemaphore {
+public final class QueueSemaphore extends WaitQueue implements DistributedSemaphore {
 
     private static final String READ_FIRST = "read them before retrying";
 
-    private final Claim single;
-    private final QueueSetting setting;
+    private final RecipeContext context;
+    private final Key permitsKey;
     private final int initialPermits;
 
     /**
@@ -37,25 +33,21 @@ public final class QueueSemaphore extends QueueAcquirable<LockLease> implements 
      * @param permits where the number of permits is stored
      */
     public QueueSemaphore(RecipeContext context, String name, Key queue, Key permits, SemaphoreOptions options) {
-        this(
-                context,
-                new Claim(
-                        name,
-                        "semaphore '" + name + "'",
-                        List.of(queue),
-                        SemaphoreRule.label(1),
-                        Bytes.utf8(context.ownerName()),
-                        new SemaphoreRule("semaphore '" + name + "'", 1),
-                        new QueueSetting(permits, SemaphoreRule.setting(options.initialPermits())),
-                        options.suspensionPolicy()),
-                options);
+        super(
+                WaitQueue.builder(name, queue)
+                        .description(describe(name))
+                        .rule(new SemaphoreRule(describe(name)))
+                        .label(SemaphoreRule.label(1))
+                        .setting(permits, SemaphoreRule.setting(options.initialPermits()))
+                        .suspensionPolicy(options.suspensionPolicy()),
+                context);
+        this.context = context;
+        this.permitsKey = permits;
+        this.initialPermits = options.initialPermits();
     }
 
-    private QueueSemaphore(RecipeContext context, Claim single, SemaphoreOptions options) {
-        super(context, single, label -> SemaphoreRule.claimed(single.what(), label), QueueAcquirable::only);
-        this.single = single;
-        this.setting = requireNonNull(single.setting());
-        this.initialPermits = options.initialPermits();
+    private static String describe(String name) {
+        return "semaphore '" + name + "'";
     }
 
     @Override
@@ -63,9 +55,7 @@ public final class QueueSemaphore extends QueueAcquirable<LockLease> implements 
         if (weight < 1) {
             throw new IllegalArgumentException("at least 1 permit is taken, not " + weight);
         }
-        Claim claim = single.with(SemaphoreRule.label(weight), new SemaphoreRule(single.what(), weight));
-        return new QueueAcquirable<>(
-                context, claim, label -> SemaphoreRule.claimed(single.what(), label), QueueAcquirable::only);
+        return withLabel(SemaphoreRule.label(weight));
     }
 
     @Override
@@ -79,25 +69,25 @@ public final class QueueSemaphore extends QueueAcquirable<LockLease> implements 
     }
 
     private CompletableFuture<Integer> reading() {
-        return context.call(session -> session.get(setting.key(), Read.LATEST).thenApply(this::permits));
+        return context.call(session -> session.get(permitsKey, Read.LATEST).thenApply(this::permits));
     }
 
     private int permits(Optional<Entry> found) {
         return found.isEmpty()
                 ? initialPermits
-                : SemaphoreRule.permits(found.get())
+                : SemaphoreRule.storedPermits(found.get())
                         .orElseThrow(() -> new IllegalStateException(printable(
-                                "what is stored at " + setting.key() + " is not a number of permits; set them again")));
+                                "what is stored at " + permitsKey + " is not a number of permits; set them again")));
     }
 
     @Override
     public int availablePermits() throws InterruptedException {
-        return context.await("counting the free permits of " + this, () -> free(reading(), listing()));
+        return context.await("counting the free permits of " + this, () -> free(reading(), context.call(this::list)));
     }
 
     @Override
     public CompletableFuture<Integer> availablePermitsAsync() {
-        return context.onCallbackExecutor(free(reading(), listing()));
+        return context.onCallbackExecutor(free(reading(), context.call(this::list)));
     }
 
     private static CompletableFuture<Integer> free(CompletableFuture<Integer> all, CompletableFuture<QueueView> queue) {
@@ -151,14 +141,14 @@ public final class QueueSemaphore extends QueueAcquirable<LockLease> implements 
 
     /** Compares and sets the permits. Repeats it if another client has changed them in between. */
     private CompletableFuture<Boolean> change(Session session, Optional<Integer> expected, int permits) {
-        return session.get(setting.key(), Read.LATEST).thenCompose(found -> {
+        return session.get(permitsKey, Read.LATEST).thenCompose(found -> {
             if (expected.isPresent() && expected.get() != permits(found)) {
                 return CompletableFuture.completedFuture(false);
             }
             Commit.Builder commit = Commit.builder();
             found.ifPresentOrElse(
                     read -> commit.update(read, SemaphoreRule.setting(permits)),
-                    () -> commit.create(setting.key(), SemaphoreRule.setting(permits)));
+                    () -> commit.create(permitsKey, SemaphoreRule.setting(permits)));
             return session.commit(commit.build())
                     .thenApply(done -> true)
                     .exceptionallyCompose(Failures.ifOutdated(() -> change(session, expected, permits)));

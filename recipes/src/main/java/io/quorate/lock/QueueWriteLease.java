@@ -1,16 +1,16 @@
 package io.quorate.lock;
 
-import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.Bytes;
 import io.quorate.Guard;
 import io.quorate.OwnershipLostException;
 import io.quorate.Subscription;
+import io.quorate.lease.ForwardingLease;
 import io.quorate.lease.Lease;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.LockLease;
-import io.quorate.lease.Ownership;
+import io.quorate.lease.TicketLease;
+import io.quorate.lease.TicketNote;
 import io.quorate.lock.DistributedReadWriteLock.WriteLease;
 import io.quorate.recipe.CallbackExecutor;
 import io.quorate.recipe.Failures;
@@ -22,17 +22,18 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /** The lease of a writer. It ends with its ownership, or when the ownership continues as that of a reader. */
-final class QueueWriteLease implements WriteLease {
+final class QueueWriteLease extends ForwardingLease implements WriteLease {
 
     private final RecipeContext context;
     private final String what;
-    private final Ownership ownership;
+    private final TicketLease ticket;
     private final AtomicBoolean downgraded = new AtomicBoolean();
 
-    QueueWriteLease(RecipeContext context, String what, Ownership ownership) {
+    QueueWriteLease(RecipeContext context, String what, TicketLease ticket) {
+        super(what + " for writing", ticket);
         this.context = context;
         this.what = what;
-        this.ownership = ownership;
+        this.ticket = ticket;
     }
 
     @Override
@@ -41,7 +42,7 @@ final class QueueWriteLease implements WriteLease {
             return context.await("downgrading " + what, () -> downgrade(Runnable::run));
         } catch (InterruptedException e) {
             // An interrupt before the downgrade begins means that the caller gives up the lock.
-            ownership.closeAsync();
+            ticket.closeAsync();
             throw e;
         }
     }
@@ -63,34 +64,28 @@ final class QueueWriteLease implements WriteLease {
         CompletableFuture<LockLease> result = new CompletableFuture<>();
         result.whenComplete((lease, failure) -> {
             if (failure != null) {
-                ownership.closeAsync();
+                ticket.closeAsync();
             }
         });
-        ownership
-                .share(Bytes.utf8(context.ownerName()))
+        ticket.share(TicketNote.ownedBy(context.ownerName()))
                 .whenComplete((shared, failure) -> CallbackExecutor.complete(completion, () -> {
                     if (failure != null) {
                         result.completeExceptionally(Failures.of(failure));
-                    } else if (!result.complete(ownership)) {
-                        ownership.closeAsync();
+                    } else if (!result.complete(ticket)) {
+                        ticket.closeAsync();
                     }
                 }));
         return result;
     }
 
     @Override
-    public long token() {
-        return ownership.token();
-    }
-
-    @Override
     public Lease.State state() {
-        return downgraded.get() ? Lease.State.RELEASED : ownership.state();
+        return downgraded.get() ? Lease.State.RELEASED : ticket.state();
     }
 
     @Override
     public boolean isHeld() {
-        return !downgraded.get() && ownership.isHeld();
+        return !downgraded.get() && ticket.isHeld();
     }
 
     @Override
@@ -98,29 +93,23 @@ final class QueueWriteLease implements WriteLease {
         if (downgraded.get()) {
             throw lost();
         }
-        ownership.ensureHeld();
-    }
-
-    @Override
-    public void ensureHeld(Duration atLeast) {
-        ensureHeld();
-        ownership.ensureHeld(atLeast);
+        ticket.ensureHeld();
     }
 
     @Override
     public Duration remaining() {
-        return downgraded.get() ? Duration.ZERO : ownership.remaining();
+        return downgraded.get() ? Duration.ZERO : ticket.remaining();
     }
 
     @Override
     public Guard guard() {
-        return ownership.exactGuard();
+        return ticket.exactGuard();
     }
 
     @Override
     public Subscription onLost(Consumer<LossCause> callback) {
         requireNonNull(callback, "callback");
-        return ownership.onLost(cause -> {
+        return ticket.onLost(cause -> {
             if (!downgraded.get()) {
                 callback.accept(cause);
             }
@@ -130,7 +119,7 @@ final class QueueWriteLease implements WriteLease {
     @Override
     public Subscription onRevokeRequested(Consumer<LockLease.RevocationRequest> callback) {
         requireNonNull(callback, "callback");
-        return ownership.onRevokeRequested(request -> {
+        return ticket.onRevokeRequested(request -> {
             if (!downgraded.get()) {
                 callback.accept(request);
             }
@@ -139,19 +128,14 @@ final class QueueWriteLease implements WriteLease {
 
     @Override
     public CompletableFuture<Void> closeAsync() {
-        return downgraded.get() ? CompletableFuture.completedFuture(null) : ownership.closeAsync();
+        return downgraded.get() ? CompletableFuture.completedFuture(null) : ticket.closeAsync();
     }
 
     @Override
     public void close() {
         if (!downgraded.get()) {
-            ownership.closeAsync();
+            ticket.closeAsync();
         }
-    }
-
-    @Override
-    public String toString() {
-        return printable(what + " for writing (token " + token() + ", " + state() + ")");
     }
 
     private OwnershipLostException lost() {

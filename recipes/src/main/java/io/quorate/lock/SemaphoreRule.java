@@ -19,9 +19,8 @@ import java.util.OptionalInt;
  * require their values.
  *
  * @param what the semaphore in words, for messages
- * @param weight how many permits are taken
  */
-record SemaphoreRule(String what, int weight) implements GrantRule {
+record SemaphoreRule(String what) implements GrantRule {
 
     private static final String PREFIX = "p";
 
@@ -42,18 +41,12 @@ record SemaphoreRule(String what, int weight) implements GrantRule {
         }
     }
 
-    /** Returns what the label of a ticket says. */
-    static QueueContended.Claimed claimed(String what, String label) {
-        int weight = weight(label);
-        return new QueueContended.Claimed(new SemaphoreRule(what, weight), Contender.Mode.SHARED, weight);
-    }
-
     static Bytes setting(int permits) {
         return Bytes.utf8(Integer.toString(permits));
     }
 
     /** Reads the number of permits; empty if what is stored is not one, as after an operator's mistake. */
-    static OptionalInt permits(Entry setting) {
+    static OptionalInt storedPermits(Entry setting) {
         try {
             return OptionalInt.of(
                     Integer.parseInt(setting.optionalValue().map(Bytes::utf8).orElse("")));
@@ -65,10 +58,11 @@ record SemaphoreRule(String what, int weight) implements GrantRule {
     @Override
     public Decision evaluate(QueueState queue) {
         Optional<Entry> setting = queue.setting();
-        if (setting.isEmpty() || permits(setting.get()).isEmpty()) {
-            return Decision.behind(List.of());
+        if (setting.isEmpty() || storedPermits(setting.get()).isEmpty()) {
+            return Decision.blockedBy(List.of());
         }
-        int permits = permits(setting.get()).getAsInt();
+        int permits = storedPermits(setting.get()).getAsInt();
+        int weight = weight(queue.label());
         if (weight > permits) {
             return Decision.refused(new TooLargeException("permits of " + what, permits, weight));
         }
@@ -79,9 +73,19 @@ record SemaphoreRule(String what, int weight) implements GrantRule {
             blockers.add(entry);
             taken += weight(entry.label());
             if (taken + weight > permits) {
-                return Decision.behind(blockers);
+                return Decision.blockedBy(blockers);
             }
         }
-        return Decision.turn();
+        return Decision.granted();
+    }
+
+    @Override
+    public Contender.Mode mode(String label) {
+        return Contender.Mode.SHARED;
+    }
+
+    @Override
+    public int permits(String label) {
+        return weight(label);
     }
 }

@@ -2,7 +2,7 @@ package io.quorate.queue;
 
 import io.quorate.Guard;
 import io.quorate.lease.Lease.LossCause;
-import io.quorate.lease.Ownership;
+import io.quorate.lease.TicketLease;
 import io.quorate.spi.Session;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -14,10 +14,10 @@ import java.util.Set;
  */
 final class ConsumerPlace {
 
-    private final Ownership ownership;
+    private final TicketLease ownership;
     private final Set<HeldTask> held = new LinkedHashSet<>();
 
-    ConsumerPlace(Ownership ownership) {
+    ConsumerPlace(TicketLease ownership) {
         this.ownership = ownership;
     }
 
@@ -27,7 +27,7 @@ final class ConsumerPlace {
     }
 
     /** Returns the ownership of the ticket, which any thread may use. */
-    Ownership ownership() {
+    TicketLease ownership() {
         return ownership;
     }
 

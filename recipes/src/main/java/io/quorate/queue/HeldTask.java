@@ -1,6 +1,5 @@
 package io.quorate.queue;
 
-import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.Bytes;
@@ -15,8 +14,8 @@ import io.quorate.SessionClosedException;
 import io.quorate.SessionExpiredException;
 import io.quorate.Subscription;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.lease.ForwardingLease;
 import io.quorate.lease.Lease;
-import io.quorate.lease.Ownership;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.Listeners;
 import io.quorate.recipe.RecipeContext;
@@ -36,7 +35,7 @@ import org.slf4j.Logger;
  * A task that this client has taken. It is held as long as the client has its place among the consumers, and the task
  * is neither done nor given back.
  */
-final class HeldTask implements TaskLease {
+final class HeldTask extends ForwardingLease implements TaskLease {
 
     private static final Logger log = EscapingLogger.of(HeldTask.class);
 
@@ -84,6 +83,7 @@ final class HeldTask implements TaskLease {
             Bytes payload,
             TaskQueueOptions options,
             Consumer<HeldTask> onEnd) {
+        super("task " + task.id() + " of " + store, place.ownership());
         this.context = context;
         this.store = store;
         this.place = place;
@@ -93,11 +93,7 @@ final class HeldTask implements TaskLease {
         this.options = options;
         this.takenNanos = context.ticker().nanos();
         this.onEnd = onEnd;
-        this.loss = new Listeners<>(what(), new SerialExecutor(what(), context.callbackExecutor()));
-    }
-
-    private String what() {
-        return "task " + task.id() + " of " + store;
+        this.loss = new Listeners<>(description(), new SerialExecutor(description(), context.callbackExecutor()));
     }
 
     /** Starts the timer of the processing timeout, if there is one. */
@@ -107,7 +103,7 @@ final class HeldTask implements TaskLease {
 
     private void timedOut() {
         if (place.ownership().isHeld() && giveBack(LossCause.DEADLINE_PASSED, store.failed(task, options))) {
-            log.warn("Gave back {}: {}", what(), TIMED_OUT);
+            log.warn("Gave back {}: {}", description(), TIMED_OUT);
         }
     }
 
@@ -169,16 +165,11 @@ final class HeldTask implements TaskLease {
         }
     }
 
-    @Override
-    public void ensureHeld(Duration atLeast) {
-        Ownership.ensureHeld(this, what(), atLeast);
-    }
-
     private OwnershipLostException lostException() {
         LossCause own = end.get();
         LossCause cause = own != null ? own : place.ownership().lossCause().orElse(LossCause.ENTRY_DELETED);
         return new OwnershipLostException(
-                what(), token, own == LossCause.DEADLINE_PASSED ? TIMED_OUT : cause.description());
+                description(), token, own == LossCause.DEADLINE_PASSED ? TIMED_OUT : cause.description());
     }
 
     @Override
@@ -226,7 +217,7 @@ final class HeldTask implements TaskLease {
 
     private CommitResult finish(List<Guard> guards, List<Op> changes) throws InterruptedException {
         return context.awaitChange(
-                "the end of " + what(),
+                "the end of " + description(),
                 "a consumer receives the task again if it did not happen",
                 () -> finishing(guards, changes));
     }
@@ -332,11 +323,5 @@ final class HeldTask implements TaskLease {
                 context.schedule(PAUSE, () -> giveBack(next));
             }
         });
-    }
-
-    /** Describes the task, with its token. */
-    @Override
-    public String toString() {
-        return printable(what() + " (token " + token + ", " + state() + ")");
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.queue;
 
 import io.quorate.Key;
+import io.quorate.SessionClosedException;
 import io.quorate.recipe.RecipeContext;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -34,7 +35,12 @@ public final class TaskQueues {
      */
     CompletableFuture<TaskLease> take(TaskStore store, TaskQueueOptions options, Executor completion) {
         Key root = store.keys().root();
-        return takers.computeIfAbsent(root, key -> new TaskTaker(context, store, taker -> takers.remove(key, taker)))
-                .take(options, completion);
+        try {
+            return takers.computeIfAbsent(
+                            root, key -> new TaskTaker(context, store, taker -> takers.remove(key, taker)))
+                    .take(options, completion);
+        } catch (SessionClosedException e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 }

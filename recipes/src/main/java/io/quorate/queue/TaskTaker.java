@@ -9,11 +9,9 @@ import io.quorate.QuorateException;
 import io.quorate.SessionClosedException;
 import io.quorate.Subscription;
 import io.quorate.internal.EscapingLogger;
-import io.quorate.lease.Acquisition;
-import io.quorate.lease.Claim;
 import io.quorate.lease.GrantRule;
 import io.quorate.lease.Lease.LossCause;
-import io.quorate.lease.Lease.SuspensionPolicy;
+import io.quorate.lease.WaitQueue;
 import io.quorate.recipe.CallbackExecutor;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
@@ -67,7 +65,7 @@ final class TaskTaker {
     private final RecipeContext context;
     private final TaskStore store;
     private final Consumer<TaskTaker> onRest;
-    private final Claim claim;
+    private final WaitQueue consumers;
     private final SerialExecutor serialExecutor;
     private final TaskBoard board;
     private final OpenTasks open;
@@ -99,15 +97,11 @@ final class TaskTaker {
         this.context = context;
         this.store = store;
         this.onRest = onRest;
-        this.claim = new Claim(
-                store.name(),
-                "the place among the consumers of " + store,
-                List.of(store.keys().open()),
-                LABEL,
-                Bytes.utf8(context.ownerName()),
-                consumers -> GrantRule.Decision.turn(),
-                null,
-                SuspensionPolicy.UNTIL_DEADLINE);
+        this.consumers = WaitQueue.builder(store.name(), store.keys().open())
+                .description("the ticket among the consumers of " + store)
+                .label(LABEL)
+                .rule(all -> GrantRule.Decision.granted())
+                .build(context);
         this.serialExecutor = new SerialExecutor(store.toString(), Runnable::run);
         this.board = new TaskBoard(store.keys().open(), now());
         this.open = new OpenTasks(context, store, board, serialExecutor, this::changed);
@@ -361,7 +355,7 @@ final class TaskTaker {
     // ---- the place among the consumers
 
     /** The attempt to get a place, and what becomes of the place. */
-    private final class Joining implements Acquisition.Observer {
+    private final class Joining implements WaitQueue.Observer {
 
         private @Nullable ConsumerPlace joined;
 
@@ -387,15 +381,9 @@ final class TaskTaker {
             registration = context.onCloseLast(this::shutDown);
         }
         Joining attempt = new Joining();
-        new Acquisition<>(
-                        context,
-                        claim,
-                        false,
-                        context.callbackExecutor(),
-                        Runnable::run,
-                        attempt,
-                        ownerships -> ownerships.orElseThrow().get(0))
-                .begin()
+        consumers
+                .attempt(attempt)
+                .lease()
                 .whenComplete((ownership, failure) -> serialExecutor.execute(() -> {
                     joining = false;
                     if (ownership != null) {

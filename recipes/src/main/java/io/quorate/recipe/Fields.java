@@ -2,6 +2,7 @@ package io.quorate.recipe;
 
 import io.quorate.Bytes;
 import io.quorate.internal.PlainText;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -70,6 +71,11 @@ public final class Fields {
         } catch (NumberFormatException e) {
             return 0;
         }
+    }
+
+    /** Returns all fields in their order, as a view that cannot be changed. */
+    public Map<String, String> toMap() {
+        return Collections.unmodifiableMap(values);
     }
 
     private static String unescaped(String value) {

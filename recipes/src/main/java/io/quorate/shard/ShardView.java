@@ -4,7 +4,6 @@ import io.quorate.Bytes;
 import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.internal.EscapingLogger;
-import io.quorate.leader.Candidacy;
 import io.quorate.lease.Contender;
 import io.quorate.recipe.OrderedTickets;
 import io.quorate.spi.WatchBatch;
@@ -56,7 +55,7 @@ final class ShardView {
         Key queue = change.key().parent().orElse(Key.ROOT);
         int shard = queue.isChildOf(keys.owners()) ? ShardKeys.shard(queue) : -1;
         if (shard >= 0) {
-            owners.computeIfAbsent(shard, first -> new OrderedTickets<>(queue, Candidacy::contender))
+            owners.computeIfAbsent(shard, first -> new OrderedTickets<>(queue, Contender::of))
                     .apply(change);
         }
         return shard >= 0;

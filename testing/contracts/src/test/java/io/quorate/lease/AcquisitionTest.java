@@ -75,7 +75,7 @@ final class AcquisitionTest {
     private Acquisition<String> acquisition(boolean onlyAtOnce, Executor callbacks) {
         return new Acquisition<>(
                 TestContext.on(new OneSession(), SessionOptions.builder("a").build()),
-                new Claim(
+                new TicketSpec(
                         "orders",
                         "a lock",
                         List.of(QUEUE),
@@ -85,9 +85,8 @@ final class AcquisitionTest {
                         null,
                         SuspensionPolicy.FAIL_FAST),
                 onlyAtOnce,
-                Runnable::run,
                 callbacks,
-                Acquisition.Observer.NONE,
+                WaitQueue.Observer.NONE,
                 ownerships -> ownerships.isPresent() ? "granted" : "nothing");
     }
 

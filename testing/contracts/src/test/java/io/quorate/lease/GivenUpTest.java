@@ -73,10 +73,9 @@ final class GivenUpTest {
 
     private <T> Acquisition<T> acquisition(
             GrantRule rule, boolean onlyAtOnce, Function<Optional<List<Ownership>>, T> toResult) {
-        Claim claim = new Claim(
+        TicketSpec claim = new TicketSpec(
                 "orders", "a lock", List.of(QUEUE), "x", Bytes.EMPTY, rule, null, SuspensionPolicy.UNTIL_DEADLINE);
-        return new Acquisition<>(
-                context, claim, onlyAtOnce, Runnable::run, Runnable::run, Acquisition.Observer.NONE, toResult);
+        return new Acquisition<>(context, claim, onlyAtOnce, Runnable::run, WaitQueue.Observer.NONE, toResult);
     }
 
     /** Drops what the script itself remembers. */
@@ -127,15 +126,15 @@ final class GivenUpTest {
     @Test
     void ticketsThatWereSeenToShareTheirTurnAreForgotten() {
         GrantRule reader = queue -> queue.sharing().containsAll(queue.ahead())
-                ? Decision.turn()
-                : Decision.behind(queue.ahead().subList(0, 1));
+                ? Decision.granted()
+                : Decision.blockedBy(queue.ahead().subList(0, 1));
         for (int i = 0; i < TIMES; i++) {
             CompletableFuture<String> result = acquisition(reader, true).begin();
             Key writer = traced(ScriptedSession.place(QUEUE, 2 * i)).key();
             traced(writer);
             session.listings.get(0).complete(new Listing(QUEUE, true, List.of(writer), List.of()));
-            Entry sharing =
-                    new Entry(writer, TicketNote.sharing(Bytes.utf8("b")), 1, 1, ScriptedSession.ID, Instant.EPOCH);
+            Entry sharing = new Entry(
+                    writer, TicketNote.ownedBy("b").shared().toBytes(), 1, 1, ScriptedSession.ID, Instant.EPOCH);
             session.reads.get(0).complete(Optional.of(sharing));
             QueueEntry blocker = ScriptedSession.place(QUEUE, 2 * i + 1);
             session.enqueued

@@ -1,6 +1,5 @@
 package io.quorate.embedded.sim.recipes;
 
-import io.quorate.Bytes;
 import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.SessionId;
@@ -8,6 +7,7 @@ import io.quorate.TimeoutExceededException;
 import io.quorate.barrier.Arrival;
 import io.quorate.barrier.RoundBrokenException;
 import io.quorate.embedded.sim.SimulatedEngine;
+import io.quorate.lease.TicketNote;
 import io.quorate.spi.Session;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -209,7 +209,7 @@ final class BarrierWorkload implements Workload {
     }
 
     private static String owner(Entry ticket) {
-        return ticket.optionalValue().map(Bytes::utf8).orElse("").split("\0", -1)[0];
+        return TicketNote.of(ticket.value()).owner();
     }
 
     // ---- the committed rounds

@@ -165,7 +165,7 @@ enum LockKind {
 
     /** Returns whether a ticket belongs to a writer that has become a reader. */
     private static boolean isShared(Entry ticket) {
-        return ticket.optionalValue().map(Bytes::utf8).orElse("").endsWith("\0shared");
+        return ticket.optionalValue().map(Bytes::utf8).orElse("").contains("\nshared=true\n");
     }
 
     private static int permits(Entry terms) {

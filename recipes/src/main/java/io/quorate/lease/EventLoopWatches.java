@@ -12,9 +12,9 @@ import java.util.concurrent.RejectedExecutionException;
  * Opens watches for code that runs on the event loop, where an exception from {@link Session#watch} would reach no
  * caller.
  */
-final class Watches {
+final class EventLoopWatches {
 
-    private Watches() {}
+    private EventLoopWatches() {}
 
     /**
      * Opens a watch. If the backend refuses it, a later task of the event loop passes the refusal to

@@ -1,9 +1,7 @@
-package io.quorate.lock;
+package io.quorate.lease;
 
 import io.quorate.Entry;
 import io.quorate.Key;
-import io.quorate.lease.QueueView;
-import io.quorate.lock.QueueContended.Claimed;
 import io.quorate.recipe.OrderedTickets;
 import io.quorate.recipe.Projection;
 import io.quorate.recipe.RecipeKeys;
@@ -19,34 +17,25 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /** Computes the holders and waiters of all queues of one kind, by their names. */
-public final class QueuesProjection implements Projection<SortedMap<String, QueueView>> {
+final class QueuesProjection implements Projection<SortedMap<String, QueueView>> {
 
     private final Key queues;
     private final Key settings;
-    private final Function<String, Claimed> claims;
+    private final GrantRule rule;
     private final Map<Key, OrderedTickets<Entry>> tickets = new HashMap<>();
     private final Map<String, Entry> known = new HashMap<>();
     private SortedMap<String, QueueView> latest = empty();
 
-    private QueuesProjection(Key queues, Key settings, Function<String, Claimed> claims) {
+    /**
+     * Creates a projection without queues.
+     *
+     * @param queues the key above all queues
+     * @param settings the key above their settings; the same key if they have none
+     */
+    QueuesProjection(Key queues, Key settings, GrantRule rule) {
         this.queues = queues;
         this.settings = settings;
-        this.claims = claims;
-    }
-
-    /** Returns a projection of the queues below a key whose first ticket excludes all others: locks and leaderships. */
-    public static QueuesProjection exclusive(Key queues) {
-        return new QueuesProjection(queues, queues, label -> Claimed.EXCLUSIVE);
-    }
-
-    /** Returns a projection of the read-write locks below a key. */
-    public static QueuesProjection readWrite(Key queues) {
-        return new QueuesProjection(queues, queues, ReadWriteRules::claimed);
-    }
-
-    /** Returns a projection of semaphores. The keys are those above their queues and above their permits. */
-    public static QueuesProjection semaphores(Key queues, Key permits) {
-        return new QueuesProjection(queues, permits, label -> SemaphoreRule.claimed("semaphore", label));
+        this.rule = rule;
     }
 
     @Override
@@ -75,13 +64,13 @@ public final class QueuesProjection implements Projection<SortedMap<String, Queu
 
     /** Applies a change, and returns the queue whose holders may be others now. */
     private Optional<Key> changedBy(WatchBatch.Change change) {
-        Optional<String> semaphore = settings.equals(queues) ? Optional.empty() : nameOf(settings, change.key());
-        if (semaphore.isPresent()) {
-            known.remove(semaphore.get());
+        Optional<String> setting = settings.equals(queues) ? Optional.empty() : nameOf(settings, change.key());
+        if (setting.isPresent()) {
+            known.remove(setting.get());
             if (change instanceof WatchBatch.Change.Put put) {
-                known.put(semaphore.get(), put.entry());
+                known.put(setting.get(), put.entry());
             }
-            return semaphore.map(name -> RecipeKeys.of(queues, name));
+            return setting.map(name -> RecipeKeys.of(queues, name));
         }
         return change.key()
                 .parent()
@@ -96,7 +85,7 @@ public final class QueuesProjection implements Projection<SortedMap<String, Queu
             tickets.remove(queue);
             next.remove(name);
         } else {
-            next.put(name, QueueContended.view(left.list(), Optional.ofNullable(known.get(name)), claims));
+            next.put(name, QueueView.of(left.list(), Optional.ofNullable(known.get(name)), rule));
         }
     }
 

@@ -1,10 +1,7 @@
-package io.quorate.lock;
+package io.quorate.lease;
 
 import io.quorate.QuorateListener;
-import io.quorate.lease.Acquisition;
 import io.quorate.lease.Lease.LossCause;
-import io.quorate.lease.LockEvent;
-import io.quorate.lease.Ownership;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.Session;
 import io.quorate.spi.Ticker;
@@ -13,7 +10,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** Reports one attempt to acquire a lock, and the end of its lease, to the user's listener. */
-public final class LockObservation implements Acquisition.Observer {
+final class LockObservation implements WaitQueue.Observer {
 
     private final String family;
     private final RecipeContext events;
@@ -29,10 +26,10 @@ public final class LockObservation implements Acquisition.Observer {
     }
 
     /** Returns an observer of one attempt for the lock, semaphore or the like of the given name. */
-    public static Acquisition.Observer of(String name, RecipeContext events) {
+    static WaitQueue.Observer of(String name, RecipeContext events) {
         return events.hasListener()
                 ? new LockObservation(QuorateListener.Event.familyOf(name), events)
-                : Acquisition.Observer.NONE;
+                : WaitQueue.Observer.NONE;
     }
 
     @Override
@@ -45,13 +42,13 @@ public final class LockObservation implements Acquisition.Observer {
     }
 
     @Override
-    public void granted(Ownership ownership, int others) {
+    public void granted(long token, int others) {
         if (!decided.compareAndSet(false, true) && !acquired) {
             return;
         }
         grantedNanos = nanos();
         acquired = true;
-        events.emit(new LockEvent.Acquired(family, ownership.token(), since(begunNanos), others));
+        events.emit(new LockEvent.Acquired(family, token, since(begunNanos), others));
     }
 
     @Override

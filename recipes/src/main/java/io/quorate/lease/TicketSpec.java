@@ -7,20 +7,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ownership that a client asks for: the turn in all of some queues.
+ * Describes the tickets that each acquisition of a recipe takes: one in each of its queues.
  *
  * @param name the name of the recipe, for events
- * @param what the claim in words, for messages
+ * @param description the recipe in words, for messages
  * @param queues the queues
  * @param label the label of the tickets
  * @param note the value of the tickets
- * @param rule decides when it is the turn
+ * @param rule decides when a ticket is granted
  * @param setting the entry on which the rule depends, or {@code null}
  * @param policy what the lease does while its session is suspended
  */
-public record Claim(
+record TicketSpec(
         String name,
-        String what,
+        String description,
         List<Key> queues,
         String label,
         Bytes note,
@@ -28,13 +28,11 @@ public record Claim(
         @Nullable QueueSetting setting,
         SuspensionPolicy policy) {
 
-    /** Copies the list. */
-    public Claim {
-        queues = List.copyOf(queues);
+    TicketSpec withLabel(String other) {
+        return new TicketSpec(name, description, queues, other, note, rule, setting, policy);
     }
 
-    /** Returns the same claim for tickets with another label, which another rule grants. */
-    public Claim with(String otherLabel, GrantRule otherRule) {
-        return new Claim(name, what, queues, otherLabel, note, otherRule, setting, policy);
+    TicketSpec withQueues(List<Key> others) {
+        return new TicketSpec(name, description, List.copyOf(others), label, note, rule, setting, policy);
     }
 }

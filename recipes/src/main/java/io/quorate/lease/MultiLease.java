@@ -1,14 +1,10 @@
-package io.quorate.lock;
+package io.quorate.lease;
 
-import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.Guard;
 import io.quorate.Subscription;
-import io.quorate.lease.Lease;
 import io.quorate.lease.Lease.LossCause;
-import io.quorate.lease.LockLease;
-import io.quorate.lease.Ownership;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -16,21 +12,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /** Several ownerships that end together. They have one session, and with it one deadline. */
-final class MultiLease implements LockLease {
+final class MultiLease extends ForwardingLease implements LockLease {
 
-    private final String what;
     private final List<Ownership> parts;
 
-    MultiLease(String what, List<Ownership> parts) {
-        this.what = what;
+    MultiLease(String description, List<Ownership> parts) {
+        super(description, parts.get(0));
         this.parts = parts;
         Consumer<LossCause> giveBackTheRest = cause -> close();
         parts.forEach(part -> part.onLost(giveBackTheRest));
-    }
-
-    @Override
-    public long token() {
-        return parts.get(0).token();
     }
 
     @Override
@@ -51,12 +41,6 @@ final class MultiLease implements LockLease {
     @Override
     public void ensureHeld() {
         parts.forEach(Ownership::ensureHeld);
-    }
-
-    @Override
-    public void ensureHeld(Duration atLeast) {
-        ensureHeld();
-        parts.forEach(part -> part.ensureHeld(atLeast));
     }
 
     @Override
@@ -103,10 +87,5 @@ final class MultiLease implements LockLease {
     @Override
     public void close() {
         parts.forEach(Ownership::closeAsync);
-    }
-
-    @Override
-    public String toString() {
-        return printable(what + " (token " + token() + ", " + state() + ")");
     }
 }

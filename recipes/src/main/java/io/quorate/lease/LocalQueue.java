@@ -1,5 +1,6 @@
 package io.quorate.lease;
 
+import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.QuorateException;
 import io.quorate.SessionClosedException;
@@ -41,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the session's event loop.
  */
-final class WaitingLine implements QueueTracker.Listener {
+final class LocalQueue implements QueueTracker.Listener {
 
     /** How many places of the session wait before another one is taken without a list of the tickets ahead of it. */
     private static final int CROWD = 8;
@@ -81,7 +82,7 @@ final class WaitingLine implements QueueTracker.Listener {
     /** Why the session has ended; {@code null} while it lives. */
     private @Nullable QuorateException end;
 
-    WaitingLine(Session session, Key queue) {
+    LocalQueue(Session session, Key queue) {
         this.session = session;
         this.tracker = new QueueTracker(session, queue, this);
     }
@@ -341,7 +342,7 @@ final class WaitingLine implements QueueTracker.Listener {
         Decision verdict = listed ? verdict(place) : verdict(place, List.of());
         if (verdict instanceof Decision.Refused refused) {
             refuse(place, refused.cause());
-        } else if (verdict instanceof Decision.Behind behind
+        } else if (verdict instanceof Decision.Blocked behind
                 && !behind.blockers().isEmpty()) {
             place.hasToWait();
         } else {
@@ -365,8 +366,13 @@ final class WaitingLine implements QueueTracker.Listener {
 
     private Decision verdict(Waiter place, List<QueueEntry> ahead) {
         SettingWatch current = setting;
-        return place.rule.evaluate(
-                new QueueState(ahead, tracker.sharing(), current == null ? Optional.empty() : current.current()));
+        Optional<Entry> known = current == null ? Optional.empty() : current.current();
+        try {
+            return place.rule.evaluate(new QueueState(place.ticket().place().label(), ahead, tracker.sharing(), known));
+        } catch (RuntimeException e) {
+            // The rule may be the user's. Its ticket must not stay and block all others.
+            return Decision.refused(Failures.of(e));
+        }
     }
 
     private void refuse(Waiter place, QuorateException cause) {
@@ -385,7 +391,7 @@ final class WaitingLine implements QueueTracker.Listener {
             Decision alone = verdict(place, List.of());
             if (alone instanceof Decision.Refused refused) {
                 refuse(place, refused.cause());
-            } else if (alone instanceof Decision.Behind) {
+            } else if (alone instanceof Decision.Blocked) {
                 // The setting exists, but is malformed.
                 place.hasToWait();
             }
@@ -405,7 +411,7 @@ final class WaitingLine implements QueueTracker.Listener {
             Decision verdict = verdict(first);
             if (verdict instanceof Decision.Refused refused) {
                 refuse(first, refused.cause());
-            } else if (verdict instanceof Decision.Turn && mayBeGranted(first)) {
+            } else if (verdict instanceof Decision.Granted && mayBeGranted(first)) {
                 waiting.remove(first.ticket().revision());
                 grant(first);
             } else {
@@ -429,7 +435,7 @@ final class WaitingLine implements QueueTracker.Listener {
     /** Sets the watches, or sends the request, that will report when a place may be granted its turn. */
     private void await(Waiter place, Decision verdict) {
         Ticket ticket = place.ticket();
-        if (verdict instanceof Decision.Behind behind) {
+        if (verdict instanceof Decision.Blocked behind) {
             tracker.watchBlockers(behind.blockers(), isReadAgain(place, behind));
             blocked = !behind.blockers().isEmpty();
             if (blocked) {
@@ -444,10 +450,10 @@ final class WaitingLine implements QueueTracker.Listener {
     }
 
     /** Returns whether the queue has to be read when the blockers have left, because others may then be in the way. */
-    private boolean isReadAgain(Waiter place, Decision.Behind behind) {
+    private boolean isReadAgain(Waiter place, Decision.Blocked behind) {
         List<QueueEntry> others = tracker.ahead(place.ticket().place());
         others.removeAll(behind.blockers());
-        return verdict(place, others) instanceof Decision.Behind;
+        return verdict(place, others) instanceof Decision.Blocked;
     }
 
     /**

@@ -23,17 +23,17 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** When a turn becomes a grant, and who is watched meanwhile, one interleaving at a time. */
-final class WaitingLineTest {
+final class LocalQueueTest {
 
     private static final Key QUEUE = Key.of("/locks/orders");
 
     /** Waits for every single one who is ahead, as who needs all permits of a semaphore. */
-    private static final GrantRule ALL =
-            queue -> queue.ahead().isEmpty() ? GrantRule.Decision.turn() : GrantRule.Decision.behind(queue.ahead());
+    private static final GrantRule ALL = queue ->
+            queue.ahead().isEmpty() ? GrantRule.Decision.granted() : GrantRule.Decision.blockedBy(queue.ahead());
 
     /** Has its turn as soon as there are setting. */
-    private static final GrantRule BY_SETTING =
-            queue -> queue.setting().isPresent() ? GrantRule.Decision.turn() : GrantRule.Decision.behind(List.of());
+    private static final GrantRule BY_SETTING = queue ->
+            queue.setting().isPresent() ? GrantRule.Decision.granted() : GrantRule.Decision.blockedBy(List.of());
 
     private static final QueueSetting SETTING = new QueueSetting(Key.of("/permits/orders"), Bytes.utf8("1"));
 

@@ -1,13 +1,10 @@
-package io.quorate.lock;
+package io.quorate.lease;
 
+import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.TimeoutExceededException;
-import io.quorate.lease.Acquirable;
-import io.quorate.lease.Acquisition;
-import io.quorate.lease.Claim;
-import io.quorate.lease.LockLease;
-import io.quorate.lease.Ownership;
+import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
 import java.time.Duration;
 import java.util.List;
@@ -16,63 +13,54 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 
-/** Acquires the turn in some queues. As a {@link QueueContended}, it shows the first of them. */
-class QueueAcquirable<L extends LockLease> extends QueueContended implements Acquirable<L> {
+/** Implements the blocking and asynchronous forms of acquiring. Each call begins one {@link Acquisition}. */
+final class QueueAcquirable<L extends LockLease> implements Acquirable<L> {
 
-    private final Claim claim;
+    private final RecipeContext context;
+    private final TicketSpec spec;
+
+    /** Makes the user's lease from the ownerships, one for each queue. */
     private final Function<List<Ownership>, L> toLease;
 
-    /**
-     * Creates it.
-     *
-     * @param claims reads a label
-     * @param toLease makes the lease of the ownerships, one for each queue
-     */
-    QueueAcquirable(
-            RecipeContext context,
-            Claim claim,
-            Function<String, Claimed> claims,
-            Function<List<Ownership>, L> toLease) {
-        super(context, claim, claims);
-        this.claim = claim;
+    QueueAcquirable(RecipeContext context, TicketSpec spec, Function<List<Ownership>, L> toLease) {
+        this.context = context;
+        this.spec = spec;
         this.toLease = toLease;
     }
 
-    /** Returns the ownership of the only queue as the lease. */
-    static LockLease only(List<Ownership> ownerships) {
-        return ownerships.get(0);
-    }
-
     @Override
-    public final L acquire() throws InterruptedException {
+    public L acquire() throws InterruptedException {
         context.ensureNotInEventLoop();
         return context.awaitForever(waiting(Runnable::run)::begin);
     }
 
     @Override
-    public final L acquire(Duration atMost) throws InterruptedException {
+    public L acquire(Duration atMost) throws InterruptedException {
         requireNonNull(atMost, "atMost");
         context.ensureNotInEventLoop();
         if (atMost.isZero() || atMost.isNegative()) {
+            Failures.refuseIfClosed(context);
             throw new TimeoutExceededException(
-                    "acquiring " + claim.what(), atMost, "there was no time to try; tryAcquire() does not queue up");
+                    "acquiring " + spec.description(),
+                    atMost,
+                    "there was no time to try; tryAcquire() does not queue up");
         }
         return within(atMost, waiting(Runnable::run), "acquiring ");
     }
 
     @Override
-    public final Optional<L> tryAcquire() throws InterruptedException {
+    public Optional<L> tryAcquire() throws InterruptedException {
         context.ensureNotInEventLoop();
         return within(context.operationTimeout(), trying(Runnable::run), "trying to acquire ");
     }
 
     @Override
-    public final CompletableFuture<L> acquireAsync() {
+    public CompletableFuture<L> acquireAsync() {
         return waiting(context.callbackExecutor()::executeNow).begin();
     }
 
     @Override
-    public final CompletableFuture<Optional<L>> tryAcquireAsync() {
+    public CompletableFuture<Optional<L>> tryAcquireAsync() {
         return trying(context.callbackExecutor()::executeNow).begin();
     }
 
@@ -80,7 +68,7 @@ class QueueAcquirable<L extends LockLease> extends QueueContended implements Acq
         return context.await(
                 atMost,
                 acquisition::begin,
-                () -> new TimeoutExceededException(verb + claim.what(), atMost, acquisition.whyNotYet()));
+                () -> new TimeoutExceededException(verb + spec.description(), atMost, acquisition.whyNotYet()));
     }
 
     private Acquisition<L> waiting(Executor completion) {
@@ -95,12 +83,11 @@ class QueueAcquirable<L extends LockLease> extends QueueContended implements Acq
     private <T> Acquisition<T> acquisition(
             boolean onlyAtOnce, Executor completion, Function<Optional<List<Ownership>>, T> toResult) {
         return new Acquisition<>(
-                context,
-                claim,
-                onlyAtOnce,
-                context.callbackExecutor(),
-                completion,
-                LockObservation.of(claim.name(), context),
-                toResult);
+                context, spec, onlyAtOnce, completion, LockObservation.of(spec.name(), context), toResult);
+    }
+
+    @Override
+    public String toString() {
+        return printable(spec.description());
     }
 }

@@ -1,0 +1,85 @@
+package io.quorate.lease;
+
+import io.quorate.Commit;
+import io.quorate.CommitFailedException;
+import io.quorate.Guard;
+import io.quorate.Key;
+import io.quorate.recipe.Failures;
+import io.quorate.spi.Read;
+import io.quorate.spi.Session;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** Stores a {@link Revocation} for the present holders of one queue. Confined to the session's event loop. */
+final class RevocationSender {
+
+    private final Session session;
+    private final Key queue;
+    private final Supplier<CompletableFuture<QueueView>> listing;
+
+    RevocationSender(Session session, Key queue, Supplier<CompletableFuture<QueueView>> listing) {
+        this.session = session;
+        this.queue = queue;
+        this.listing = listing;
+    }
+
+    /**
+     * Asks the holders and returns their number. Asks again if they have changed meanwhile, or if another request came
+     * in between.
+     */
+    CompletableFuture<Integer> send(String requestedBy, String reason) {
+        return listing.get().thenCompose(view -> {
+            List<Contender> holders = view.holders();
+            if (holders.isEmpty()) {
+                return CompletableFuture.completedFuture(0);
+            }
+            Revocation revocation =
+                    new Revocation(holders.get(holders.size() - 1).token(), requestedBy, reason);
+            return removeForeignRequest()
+                    .thenCompose(removed -> write(revocation, false))
+                    .thenCompose(done ->
+                            done ? CompletableFuture.completedFuture(holders.size()) : send(requestedBy, reason));
+        });
+    }
+
+    /**
+     * Removes a request of another session. A request written over it would end with that session, which may be that of
+     * a killed process. Tries once, so that many requesters do not keep each other busy.
+     */
+    private CompletableFuture<Void> removeForeignRequest() {
+        return session.get(Revocation.key(queue), Read.LATEST)
+                .thenCompose(found -> found.filter(request -> !session.id().equals(request.owner()))
+                        .map(request -> session.commit(
+                                        Commit.builder().delete(request).build())
+                                .thenAccept(done -> {})
+                                .exceptionallyCompose(
+                                        Failures.ifOutdated(() -> CompletableFuture.completedFuture(null))))
+                        .orElseGet(() -> CompletableFuture.completedFuture(null)));
+    }
+
+    /** Writes the request, over another one if there is one; false if it appeared or vanished in this very moment. */
+    private CompletableFuture<Boolean> write(Revocation revocation, boolean over) {
+        Key key = Revocation.key(queue);
+        Commit.Builder commit = Commit.builder().guard(Guard.exists(queue));
+        return session.commit(
+                        over
+                                ? commit.update(key, revocation.toBytes()).build()
+                                : commit.createOwned(key, revocation.toBytes()).build())
+                .handle((result, failure) -> Optional.ofNullable(failure).map(Failures::of))
+                .thenCompose(failure -> {
+                    if (failure.isEmpty()) {
+                        return CompletableFuture.completedFuture(true);
+                    }
+                    if (CommitFailedException.Reason.KEY_EXISTS.isReasonOf(failure.get()) && !over) {
+                        return write(revocation, true);
+                    }
+                    boolean changed = CommitFailedException.Reason.NO_SUCH_KEY.isReasonOf(failure.get())
+                            || CommitFailedException.Reason.GUARD_FAILED.isReasonOf(failure.get());
+                    return changed
+                            ? CompletableFuture.completedFuture(false)
+                            : CompletableFuture.failedFuture(failure.get());
+                });
+    }
+}

@@ -1,0 +1,412 @@
+package io.quorate.lease;
+
+import static io.quorate.internal.Printable.printable;
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.Bytes;
+import io.quorate.Entry;
+import io.quorate.Key;
+import io.quorate.Watcher;
+import io.quorate.lease.Lease.LossCause;
+import io.quorate.lease.Lease.SuspensionPolicy;
+import io.quorate.recipe.Failures;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.RecipeHost;
+import io.quorate.spi.Listing;
+import io.quorate.spi.Read;
+import io.quorate.spi.Session;
+import io.quorate.spi.TicketName;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A fair queue of tickets in the backend, whose {@link GrantRule} decides which tickets hold a lease. Locks, semaphores
+ * and leader elections are built on it, and your own recipes can be.
+ *
+ * <pre>{@code
+ * WaitQueue queue = WaitQueue.of(quorate, Key.of("/printers"), "floor-2", GrantRule.FIRST_ONLY);
+ * try (LockLease lease = queue.acquire()) {
+ *     print(document, lease.token());
+ * }
+ * }</pre>
+ *
+ * <p>Each acquisition appends one ticket, which belongs to the client's session. The client watches only the tickets
+ * that block it. The lease is proven, fenced and guarded as {@link Lease} describes, and closing it removes the ticket.
+ * The client's listener receives a {@link LockEvent} for each step.
+ *
+ * <p>This object holds nothing: it is cheap to create, immutable and safe for use by many threads.
+ */
+public class WaitQueue implements Acquirable<LockLease>, Contended {
+
+    // The path of acquire(), from the top:
+    //   QueueAcquirable  blocks the caller, or chooses the thread that completes its future
+    //   Acquisition      gets a session, joins the queue, and begins again if the session expires
+    //   SessionQueues    requests the ticket
+    //   LocalQueue       evaluates the rule, and grants the ticket once that is safe
+    //   QueueTracker     follows the tickets ahead by watches
+    //   Ownership        is the lease
+
+    private final RecipeContext context;
+    private final TicketSpec spec;
+    private final QueueAcquirable<LockLease> acquirable;
+
+    /**
+     * Creates the queue that {@link Builder#build} would, for a recipe that extends this class.
+     *
+     * @throws io.quorate.SessionClosedException if the client is closed
+     */
+    protected WaitQueue(Builder builder, RecipeHost host) {
+        this(host.context(), builder.toSpec(host.context()));
+        Failures.refuseIfClosed(context);
+    }
+
+    private WaitQueue(RecipeContext context, TicketSpec spec) {
+        this.context = context;
+        this.spec = spec;
+        this.acquirable = new QueueAcquirable<>(context, spec, ownerships -> ownerships.get(0));
+    }
+
+    /**
+     * Returns the queue of a name, with the defaults of the {@linkplain #builder builder}.
+     *
+     * @param root the key above all names of this kind of recipe
+     * @throws io.quorate.InvalidKeyException if the name breaks the grammar of keys
+     * @throws io.quorate.SessionClosedException if the client is closed
+     */
+    public static WaitQueue of(RecipeHost host, Key root, String name, GrantRule rule) {
+        return builder(name, host.context().key(root, name)).rule(rule).build(host);
+    }
+
+    /**
+     * Returns a builder.
+     *
+     * @param name the name of the recipe, for events
+     * @param queue the key above the tickets, usually from {@link RecipeContext#key(Key, String)}
+     */
+    public static Builder builder(String name, Key queue) {
+        return new Builder(name, queue);
+    }
+
+    /**
+     * Watches the holders and waiters of all queues of one kind, by their names. For tools.
+     *
+     * @param root the key above all names of this kind of recipe
+     * @throws io.quorate.SessionClosedException if the client is closed
+     */
+    public static Watcher<SortedMap<String, QueueView>> watchAll(RecipeHost host, Key root, GrantRule rule) {
+        return watchAll(host, root, root, rule);
+    }
+
+    /**
+     * Watches all queues of a kind that has {@linkplain Builder#setting settings}. Otherwise like
+     * {@link #watchAll(RecipeHost, Key, GrantRule)}.
+     *
+     * @param settings the key above the settings, which have the names of their queues. The watch covers the nearest
+     *     key above both roots
+     */
+    public static Watcher<SortedMap<String, QueueView>> watchAll(
+            RecipeHost host, Key root, Key settings, GrantRule rule) {
+        requireNonNull(rule, "rule");
+        Key common = root;
+        while (!settings.startsWith(common)) {
+            common = common.parent().orElseThrow();
+        }
+        return host.context()
+                .watch("queues below", common.toString(), common, new QueuesProjection(root, settings, rule));
+    }
+
+    // ---- acquiring
+
+    @Override
+    public final LockLease acquire() throws InterruptedException {
+        return acquirable.acquire();
+    }
+
+    @Override
+    public final LockLease acquire(Duration atMost) throws InterruptedException {
+        return acquirable.acquire(atMost);
+    }
+
+    @Override
+    public final Optional<LockLease> tryAcquire() throws InterruptedException {
+        return acquirable.tryAcquire();
+    }
+
+    @Override
+    public final CompletableFuture<LockLease> acquireAsync() {
+        return acquirable.acquireAsync();
+    }
+
+    @Override
+    public final CompletableFuture<Optional<LockLease>> tryAcquireAsync() {
+        return acquirable.tryAcquireAsync();
+    }
+
+    /**
+     * Returns the same queue for tickets with another label. A label is part of the ticket's key, so all clients know
+     * it without a read.
+     *
+     * @param label 1 to 16 characters out of a-z and 0-9
+     * @throws IllegalArgumentException if the label has another form
+     */
+    public final WaitQueue withLabel(String label) {
+        TicketName.checkLabel(label);
+        return new WaitQueue(context, spec.withLabel(label));
+    }
+
+    /**
+     * Returns a view whose acquisitions return the recipe's own kind of lease.
+     *
+     * @param toLease must not block. If it throws, the ticket is released and the acquisition fails
+     */
+    public final <L extends LockLease> Acquirable<L> wrapping(Function<TicketLease, L> toLease) {
+        requireNonNull(toLease, "toLease");
+        return new QueueAcquirable<>(context, spec, ownerships -> toLease.apply(ownerships.get(0)));
+    }
+
+    /**
+     * Returns a view that acquires this queue and others as one, with the label and the rule of this one. One commit
+     * takes all tickets, so such acquisitions cannot deadlock. The lease ends when one of its tickets does.
+     *
+     * @throws IllegalArgumentException if a queue occurs twice
+     */
+    public final Acquirable<LockLease> togetherWith(List<Key> otherQueues) {
+        List<Key> queues = new ArrayList<>(spec.queues());
+        queues.addAll(otherQueues);
+        if (new HashSet<>(queues).size() != queues.size()) {
+            throw new IllegalArgumentException(printable("each queue must occur once, but they are " + queues));
+        }
+        return new QueueAcquirable<>(
+                context, spec.withQueues(queues), ownerships -> new MultiLease(spec.description(), ownerships));
+    }
+
+    /**
+     * Begins an acquisition for a recipe that runs in the background. Unlike {@link #acquireAsync()}, it does not
+     * depend on the callback executor, and it notifies the observer instead of the client's listener.
+     */
+    public final Attempt attempt(Observer observer) {
+        requireNonNull(observer, "observer");
+        return new Attempt(new Acquisition<>(
+                context,
+                spec,
+                false,
+                Runnable::run,
+                observer,
+                ownerships -> ownerships.orElseThrow().get(0)));
+    }
+
+    // ---- listing and revoking
+
+    @Override
+    public final String name() {
+        return spec.name();
+    }
+
+    @Override
+    public final QueueView view() throws InterruptedException {
+        return context.await("listing the queue of " + spec.description(), () -> context.call(this::list));
+    }
+
+    @Override
+    public final CompletableFuture<QueueView> viewAsync() {
+        return context.onCallbackExecutor(context.call(this::list));
+    }
+
+    /** Reads the queue on a session, for {@link RecipeContext#call}. The future completes on the event loop. */
+    public final CompletableFuture<QueueView> list(Session session) {
+        QueueSetting setting = spec.setting();
+        CompletableFuture<Optional<Entry>> stored = setting == null
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : session.get(setting.key(), Read.SYNCED);
+        return session.list(queue(), Listing.Content.ENTRIES, Read.SYNCED)
+                .thenCombine(stored, (listing, found) -> QueueView.of(listing.entries(), found, spec.rule()));
+    }
+
+    @Override
+    public final int requestRevocation(String reason) throws InterruptedException {
+        checkReason(reason);
+        return context.awaitChange(
+                "asking the holders of " + spec.description() + " to release it",
+                "it does no harm to ask again",
+                () -> revoke(reason));
+    }
+
+    @Override
+    public final CompletableFuture<Integer> requestRevocationAsync(String reason) {
+        checkReason(reason);
+        return context.onCallbackExecutor(revoke(reason));
+    }
+
+    private CompletableFuture<Integer> revoke(String reason) {
+        return context.call(session ->
+                new RevocationSender(session, queue(), () -> list(session)).send(context.ownerName(), reason));
+    }
+
+    private static void checkReason(String reason) {
+        if (reason.length() > MAX_REASON) {
+            throw new IllegalArgumentException(
+                    "the reason must have at most " + MAX_REASON + " characters, but has " + reason.length());
+        }
+    }
+
+    private Key queue() {
+        return spec.queues().get(0);
+    }
+
+    /** Returns the {@linkplain Builder#description description}. */
+    @Override
+    public final String toString() {
+        return acquirable.toString();
+    }
+
+    /** An acquisition that {@link WaitQueue#attempt} has begun. Safe for use by many threads. */
+    public static final class Attempt {
+
+        private final Acquisition<TicketLease> acquisition;
+        private final CompletableFuture<TicketLease> lease;
+
+        private Attempt(Acquisition<TicketLease> acquisition) {
+            this.acquisition = acquisition;
+            this.lease = acquisition.begin();
+        }
+
+        /** Returns the result, which usually completes on the event loop. Cancel it to leave the queue. */
+        public CompletableFuture<TicketLease> lease() {
+            return lease;
+        }
+
+        /** Returns whether the ticket is in the queue behind others, and its session is connected. */
+        public boolean isWaiting() {
+            return acquisition.isWaiting();
+        }
+
+        /** Returns why there is no lease yet, as a part of a sentence. */
+        public String whyNotYet() {
+            return acquisition.whyNotYet();
+        }
+    }
+
+    /**
+     * Observes one acquisition. Its methods must not block. They run on the event loop, except for the last call, which
+     * may come from any thread.
+     */
+    public interface Observer {
+
+        /** Ignores everything. */
+        Observer NONE = new Observer() {};
+
+        /** Called when the acquisition has a session, whose ticker measures its time, and for each further session. */
+        default void began(Session session) {}
+
+        /**
+         * Called when the ticket is granted. If the lease is lost before its delivery, the acquisition begins again.
+         *
+         * @param others how many other tickets the session knows in the queue
+         */
+        default void granted(long token, int others) {}
+
+        /** Called once for each grant, when its lease is lost or released. */
+        default void ended(long token, LossCause cause) {}
+
+        /** Called when the acquisition has failed or was cancelled. */
+        default void notGranted() {}
+    }
+
+    /** Builds a {@link WaitQueue}. Reusable, but not thread-safe. */
+    public static final class Builder {
+
+        private final String name;
+        private final Key queue;
+        private @Nullable String description;
+        private GrantRule rule = GrantRule.FIRST_ONLY;
+        private String label = "x";
+        private TicketNote fields = TicketNote.ownedBy("");
+        private @Nullable QueueSetting setting;
+        private SuspensionPolicy suspensionPolicy = SuspensionPolicy.UNTIL_DEADLINE;
+
+        private Builder(String name, Key queue) {
+            this.name = requireNonNull(name, "name");
+            this.queue = requireNonNull(queue, "queue");
+        }
+
+        /** Sets how messages call the recipe, such as {@code lock 'orders'}. The default is {@code queue '<name>'}. */
+        public Builder description(String value) {
+            this.description = requireNonNull(value, "description");
+            return this;
+        }
+
+        /** Sets the rule. The default is {@link GrantRule#FIRST_ONLY}. */
+        public Builder rule(GrantRule value) {
+            this.rule = requireNonNull(value, "rule");
+            return this;
+        }
+
+        /**
+         * Sets the label of the tickets, as {@link WaitQueue#withLabel} does. The default is {@code x}.
+         *
+         * @throws IllegalArgumentException unless it has 1 to 16 characters out of a-z and 0-9
+         */
+        public Builder label(String value) {
+            TicketName.checkLabel(value);
+            this.label = value;
+            return this;
+        }
+
+        /**
+         * Adds a field to the {@linkplain TicketNote note} of each ticket.
+         *
+         * @throws IllegalArgumentException if {@link TicketNote#with} refuses the name
+         */
+        public Builder field(String fieldName, String value) {
+            this.fields = fields.with(fieldName, value);
+            return this;
+        }
+
+        /**
+         * Lets the rule depend on an entry, such as the number of permits. Waiters watch it, and evaluate the rule
+         * again when it changes.
+         *
+         * @param initial the value with which an acquisition creates the entry if it is missing
+         */
+        public Builder setting(Key key, Bytes initial) {
+            this.setting = new QueueSetting(requireNonNull(key, "key"), requireNonNull(initial, "initial"));
+            return this;
+        }
+
+        /**
+         * Sets what a lease does while its session has no connection. By default it is held until its proven deadline.
+         */
+        public Builder suspensionPolicy(SuspensionPolicy value) {
+            this.suspensionPolicy = requireNonNull(value, "suspensionPolicy");
+            return this;
+        }
+
+        /**
+         * Returns the queue. Sends no request.
+         *
+         * @throws io.quorate.SessionClosedException if the client is closed
+         */
+        public WaitQueue build(RecipeHost host) {
+            return new WaitQueue(this, host);
+        }
+
+        private TicketSpec toSpec(RecipeContext context) {
+            return new TicketSpec(
+                    name,
+                    description == null ? "queue '" + name + "'" : description,
+                    List.of(queue),
+                    label,
+                    fields.withOwner(context.ownerName()).toBytes(),
+                    rule,
+                    setting,
+                    suspensionPolicy);
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package io.quorate.lock;
+
+import io.quorate.lease.Contender;
+import io.quorate.lease.GrantRule;
+import io.quorate.spi.QueueEntry;
+import java.util.List;
+
+/** Decides which tickets of a read-write lock block which others. */
+final class ReadWriteRule implements GrantRule {
+
+    /** The label of a reader's ticket. */
+    static final String READ = "r";
+
+    /** The label of a writer's ticket. An unknown label counts as a writer's. */
+    static final String WRITE = "w";
+
+    /** A writer waits for all tickets ahead. A reader waits for the last writer ahead, unless that has downgraded. */
+    @Override
+    public Decision evaluate(QueueState queue) {
+        if (!queue.label().equals(READ)) {
+            return FIRST_ONLY.evaluate(queue);
+        }
+        for (int i = queue.ahead().size() - 1; i >= 0; i--) {
+            QueueEntry entry = queue.ahead().get(i);
+            if (!entry.label().equals(READ) && !queue.sharing().contains(entry)) {
+                return Decision.blockedBy(List.of(entry));
+            }
+        }
+        return Decision.granted();
+    }
+
+    @Override
+    public Contender.Mode mode(String label) {
+        return label.equals(READ) ? Contender.Mode.SHARED : Contender.Mode.EXCLUSIVE;
+    }
+}
