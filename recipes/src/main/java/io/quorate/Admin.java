@@ -11,8 +11,9 @@ import io.quorate.config.ConfigKeys;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ContentProjection;
 import io.quorate.config.InstancesProjection;
-import io.quorate.group.GroupProjection;
+import io.quorate.discovery.ServiceRegistration;
 import io.quorate.group.GroupSnapshot;
+import io.quorate.group.Membership;
 import io.quorate.job.JobProjection;
 import io.quorate.job.JobSnapshot;
 import io.quorate.lease.Contender;
@@ -152,10 +153,10 @@ public final class Admin {
             case READ_WRITE_LOCK -> List.of(DistributedReadWriteLock.ROOT);
             case SEMAPHORE -> List.of(DistributedSemaphore.ROOT, DistributedSemaphore.PERMITS_ROOT);
             case LEADERSHIP -> List.of(QueueKeys.LEADERS);
-            case GROUP -> List.of(QueueKeys.GROUPS);
+            case GROUP -> List.of(Membership.ROOT);
             case JOB -> List.of(QueueKeys.JOBS, QueueKeys.JOB_ENTRIES);
             case SHARDS -> List.of(QueueKeys.SHARDS);
-            case SERVICE -> List.of(QueueKeys.SERVICES);
+            case SERVICE -> List.of(ServiceRegistration.ROOT);
             case TASK_QUEUE -> List.of(QueueKeys.TASKS);
             case LATCH -> List.of(QueueKeys.LATCHES);
             case BARRIER -> List.of(QueueKeys.BARRIERS);
@@ -249,7 +250,7 @@ public final class Admin {
      * @throws SessionClosedException if the client is closed
      */
     public Watcher<SortedMap<String, GroupSnapshot>> watchGroups() {
-        return watchAll("groups", QueueKeys.GROUPS, GroupProjection::new);
+        return Membership.watchAll(context);
     }
 
     /**

@@ -15,17 +15,11 @@ import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigWatcher;
 import io.quorate.config.LiveConfig;
 import io.quorate.config.TreePublisher;
-import io.quorate.discovery.BalancerOptions;
 import io.quorate.discovery.Endpoint;
-import io.quorate.discovery.GroupRegistration;
-import io.quorate.discovery.LocalBalancer;
-import io.quorate.discovery.RegistrationOptions;
 import io.quorate.discovery.ServiceBalancer;
 import io.quorate.discovery.ServiceRegistration;
-import io.quorate.group.GroupProjection;
 import io.quorate.group.GroupSnapshot;
 import io.quorate.group.Membership;
-import io.quorate.group.QueueMembership;
 import io.quorate.job.JobOptions;
 import io.quorate.job.JobProjection;
 import io.quorate.job.JobSnapshot;
@@ -300,8 +294,7 @@ public final class Quorate implements RecipeHost, AutoCloseable {
      * @throws SessionClosedException if this client is closed
      */
     public Membership joinGroup(String name, Bytes data) {
-        context.ensureOpen();
-        return QueueMembership.join(context, "group", name, context.key(QueueKeys.GROUPS, name), data);
+        return Membership.builder(name).data(data).start(this);
     }
 
     /**
@@ -310,8 +303,7 @@ public final class Quorate implements RecipeHost, AutoCloseable {
      * @throws SessionClosedException if this client is closed
      */
     public Watcher<GroupSnapshot> watchGroup(String name) {
-        Key queue = context.key(QueueKeys.GROUPS, name);
-        return context.watch("group", name, queue, new GroupProjection(queue));
+        return Membership.watch(this, name);
     }
 
     /**
@@ -418,47 +410,25 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Registers this instance in a service, with default options. See {@link #registerService(String, Endpoint,
-     * RegistrationOptions)}.
-     *
-     * @throws SessionClosedException if this client is closed
-     */
-    public ServiceRegistration registerService(String name, Endpoint endpoint) {
-        return registerService(name, endpoint, RegistrationOptions.builder().build());
-    }
-
-    /**
-     * Registers this instance in a service. Call it once the server accepts connections. Returns at once, see
-     * {@link ServiceRegistration#state()}; the registration lasts until it or the client is closed.
+     * Registers this instance in a service until the registration or the client is closed. Call it once the server
+     * accepts connections. Returns at once. {@link ServiceRegistration#builder} has further settings.
      *
      * @param endpoint the address at which callers reach this instance
      * @throws SessionClosedException if this client is closed
      */
-    public ServiceRegistration registerService(String name, Endpoint endpoint, RegistrationOptions options) {
-        context.ensureOpen();
-        return GroupRegistration.begin(context, name, context.key(QueueKeys.SERVICES, name), endpoint, options);
-    }
-
-    /**
-     * Watches a service with default options, to divide calls among its instances. See {@link #watchService(String,
-     * BalancerOptions)}.
-     *
-     * @throws SessionClosedException if this client is closed
-     */
-    public ServiceBalancer watchService(String name) {
-        return watchService(name, BalancerOptions.builder().build());
+    public ServiceRegistration registerService(String name, Endpoint endpoint) {
+        return ServiceRegistration.builder(name, endpoint).start(this);
     }
 
     /**
      * Watches a service, to divide calls among its instances. The balancer begins at once;
      * {@link ServiceBalancer#await(java.time.Duration) await} the first instances at the start. A client needs one for
-     * each service that it calls.
+     * each service that it calls. {@link ServiceBalancer#builder} has further settings.
      *
      * @throws SessionClosedException if this client is closed
      */
-    public ServiceBalancer watchService(String name, BalancerOptions options) {
-        context.ensureOpen();
-        return LocalBalancer.start(context, name, context.key(QueueKeys.SERVICES, name), options);
+    public ServiceBalancer watchService(String name) {
+        return ServiceBalancer.builder(name).start(this);
     }
 
     /**

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
 import io.quorate.discovery.Endpoint;
-import io.quorate.discovery.RegistrationOptions;
 import io.quorate.discovery.ServiceBalancer;
 import io.quorate.discovery.ServiceBalancer.Pick;
+import io.quorate.discovery.ServiceRegistration;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.net.ConnectException;
@@ -53,10 +53,10 @@ class ServiceFiguresTest {
     @BeforeEach
     void registerInstances() throws InterruptedException {
         client = Quorate.open("embedded:");
-        RegistrationOptions options =
-                RegistrationOptions.builder().drainTime(Duration.ZERO).build();
         for (int port = 1; port <= INSTANCES; port++) {
-            client.registerService("payments", new Endpoint("10.0.0.7", port), options);
+            ServiceRegistration.builder("payments", new Endpoint("10.0.0.7", port))
+                    .drainTime(Duration.ZERO)
+                    .start(client);
         }
         payments = client.watchService("payments");
         payments.await(service -> service.instances().size() == INSTANCES, Duration.ofSeconds(60));

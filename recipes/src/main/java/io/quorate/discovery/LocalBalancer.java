@@ -6,11 +6,13 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
 import io.quorate.Key;
-import io.quorate.Subscription;
+import io.quorate.QuorateException;
 import io.quorate.internal.StripedRandom;
 import io.quorate.recipe.CachingWatcher;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.Timer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -20,48 +22,55 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Follows the group of a service, and chooses among its members for each call. */
-public final class LocalBalancer extends CachingWatcher<ServiceSnapshot> implements ServiceBalancer {
+final class LocalBalancer extends CachingWatcher<ServiceSnapshot> implements ServiceBalancer {
 
     private final StripedRandom random;
     private final Peers peers;
     private final CloseMarker marker;
-    private volatile Subscription fileTimer = () -> {};
+    private final Optional<ServiceFile> file;
+    private final Duration fallbackDelay;
+    private final Timer fallback = newTimer();
 
     /** The revision of the current state if that comes from the last good file, otherwise 0. */
     private long fileRevision;
 
     private LocalBalancer(
-            RecipeContext context,
-            String name,
-            Key group,
-            BalancerOptions options,
-            CloseMarker marker,
-            Optional<ServiceFile> file) {
+            RecipeContext context, String name, Key group, BalancerSettings settings, CloseMarker marker) {
         super(context, "service", name, group, new ServiceProjection(group, marker));
         this.marker = marker;
+        this.file = settings.lastGoodFile().map(path -> new ServiceFile(path, name, context.callbackExecutor()));
+        this.fallbackDelay = settings.fallbackDelay();
         // Clients that start together must not make the same choices.
         this.random = new StripedRandom(
                 context.ticker().nanos() ^ Bytes.utf8(context.ownerName()).hashCode());
-        this.peers =
-                new Peers(context, "service '" + name + "'", options, good -> file.ifPresent(kept -> kept.keep(good)));
+        this.peers = new Peers(context, "service '" + name + "'", settings, this::keepInFile);
     }
 
-    /** Returns a balancer that has begun to read the instances. */
-    public static ServiceBalancer start(RecipeContext context, String name, Key group, BalancerOptions options) {
-        Optional<ServiceFile> lastGood =
-                options.lastGoodFile().map(path -> new ServiceFile(path, name, context.callbackExecutor()));
-        LocalBalancer balancer = new LocalBalancer(context, name, group, options, new CloseMarker(group), lastGood);
-        lastGood.ifPresent(file -> balancer.fileTimer = context.schedule(
-                options.patience(),
-                () -> context.callbackExecutor().execute(() -> file.read().ifPresent(balancer::beginWith))));
+    static ServiceBalancer start(RecipeContext context, String name, BalancerSettings settings) {
+        Key group = context.key(ServiceRegistration.ROOT, name);
+        LocalBalancer balancer = new LocalBalancer(context, name, group, settings, new CloseMarker(group));
         balancer.begin();
         return balancer;
     }
 
     @Override
+    protected void onStart() {
+        file.ifPresent(lastGood -> fallback.set(fallbackDelay, () -> fallBackTo(lastGood)));
+        super.onStart();
+    }
+
+    private void fallBackTo(ServiceFile lastGood) {
+        context().callbackExecutor().execute(() -> lastGood.read().ifPresent(this::beginWith));
+    }
+
+    private void keepInFile(ServiceSnapshot snapshot) {
+        file.ifPresent(lastGood -> lastGood.keep(snapshot));
+    }
+
+    @Override
     protected void adopt(ServiceSnapshot state) {
         // The last good file serves only until the first state arrives.
-        fileTimer.close();
+        fallback.cancel();
         peers.follow(state, marker.showsCloseAfter(fileRevision));
         fileRevision = state.origin() == ServiceSnapshot.Origin.LAST_GOOD_FILE ? state.revision() : 0;
     }
@@ -77,7 +86,6 @@ public final class LocalBalancer extends CachingWatcher<ServiceSnapshot> impleme
 
     @Override
     protected CompletableFuture<?> onClose() {
-        fileTimer.close();
         peers.close();
         return super.onClose();
     }
@@ -133,7 +141,7 @@ public final class LocalBalancer extends CachingWatcher<ServiceSnapshot> impleme
         Pick pick;
         try {
             pick = pick();
-        } catch (NoInstanceException | IllegalStateException e) {
+        } catch (QuorateException | IllegalStateException e) {
             return CompletableFuture.failedFuture(e);
         }
         CompletableFuture<T> outcome = new CompletableFuture<>();

@@ -8,7 +8,7 @@ public final class NoInstanceException extends QuorateException {
 
     private static final long serialVersionUID = 1L;
 
-    /** Creates it with the reason. */
+    /** Creates an exception whose message gives the reason. */
     public NoInstanceException(String message, @Nullable Throwable cause) {
         super(Outcome.DID_NOT_HAPPEN, message, cause);
     }

@@ -16,7 +16,7 @@ final class Peer {
     /** The ejection time grows up to this multiple of the first one. */
     private static final int LONGEST_EJECTION = 10;
 
-    /** The place of the counter in its array. The rest of the array keeps other objects out of its cache line. */
+    /** The index of the counter in its array. The rest of the array keeps other objects out of its cache line. */
     private static final int COUNTER = 16;
 
     private final Endpoint endpoint;
@@ -36,7 +36,7 @@ final class Peer {
     private volatile boolean missing;
     private volatile boolean confirmed;
 
-    /** When the time began for which it is kept without a registration. */
+    /** When the time began for which the instance is kept without a registration. */
     private volatile long keptSince;
 
     private boolean ejected;
@@ -75,14 +75,14 @@ final class Peer {
         calls.getAndDecrement(COUNTER);
     }
 
-    /** Notes that the backend has listed it, or that it has answered. */
+    /** Records that the backend has listed the instance, or that it has answered. */
     void confirmed() {
         if (!confirmed) {
             confirmed = true;
         }
     }
 
-    /** Returns whether it is known from more than an old file. */
+    /** Returns whether the instance is known from more than an old file. */
     boolean isConfirmed() {
         return confirmed;
     }
@@ -95,7 +95,7 @@ final class Peer {
         }
     }
 
-    /** Restarts the time for which it is kept without a registration. */
+    /** Restarts the time for which the instance is kept without a registration. */
     void keepFrom(long now) {
         keptSince = now;
     }
@@ -134,7 +134,7 @@ final class Peer {
         return missing;
     }
 
-    /** Returns for how many nanoseconds it has been kept without a registration. */
+    /** Returns for how many nanoseconds the instance has been kept without a registration. */
     long keptNanos(long now) {
         return now - keptSince;
     }
@@ -145,12 +145,12 @@ final class Peer {
         return ejected;
     }
 
-    /** Returns for how many nanoseconds it is still ejected; at most 0 if that is over. */
+    /** Returns for how many nanoseconds the instance is still ejected; at most 0 if that is over. */
     long ejectedNanos(long now) {
         return ejectedUntil - now;
     }
 
-    /** Ejects it and returns for how long. */
+    /** Ejects the instance and returns for how long. */
     Duration eject(long now, Duration firstTime) {
         Duration time = firstTime.multipliedBy(Math.min(LONGEST_EJECTION, ejections.incrementAndGet()));
         ejected = true;

@@ -43,7 +43,7 @@ final class Peers {
     private static final int DEEPEST_CAUSE = 10;
 
     private final String what;
-    private final BalancerOptions options;
+    private final BalancerSettings settings;
     private final Consumer<ServiceSnapshot> lastGood;
     private final Ticker ticker;
     private final Timer timer;
@@ -60,14 +60,14 @@ final class Peers {
     private volatile Selection selection = Selection.NONE;
 
     /**
-     * Creates it without instances.
+     * Creates an empty set of instances.
      *
      * @param lastGood receives the registrations unless missing instances are still called; must not block
      */
-    Peers(RecipeContext context, String what, BalancerOptions options, Consumer<ServiceSnapshot> lastGood) {
+    Peers(RecipeContext context, String what, BalancerSettings settings, Consumer<ServiceSnapshot> lastGood) {
         this.lastGood = lastGood;
         this.what = what;
-        this.options = options;
+        this.settings = settings;
         this.ticker = context.ticker();
         this.timer = new Timer(context, this::locked);
     }
@@ -176,8 +176,8 @@ final class Peers {
 
     /** Forgets missing instances whose time is over, and decides whether the others are called. */
     private void reviewMissing(long now, boolean afterVanishing) {
-        long patience = (keepsMissing ? KEPT : TOGETHER).toNanos();
-        all.values().removeIf(peer -> peer.isMissing() && peer.keptNanos(now) >= patience);
+        long retention = (keepsMissing ? KEPT : TOGETHER).toNanos();
+        all.values().removeIf(peer -> peer.isMissing() && peer.keptNanos(now) >= retention);
         long missing = all.values().stream().filter(Peer::isMissing).count();
         // An instance that has crashed alone does not return when the others are closed.
         boolean most =
@@ -226,7 +226,7 @@ final class Peers {
      */
     private List<Peer> preferred() {
         List<Peer> near = listed().filter(peer ->
-                        options.zone().isPresent() && peer.instance().zone().equals(options.zone()))
+                        settings.zone().isPresent() && peer.instance().zone().equals(settings.zone()))
                 .toList();
         List<Peer> healthyNear = healthy(near.stream());
         if (!near.isEmpty() && 2 * healthyNear.size() >= near.size()) {
@@ -250,7 +250,7 @@ final class Peers {
         } else if (isFailure(failure)) {
             int consecutive = peer.failed();
             boolean dead = peer.isMissing() || isUnreachable(failure);
-            if (dead || consecutive >= options.failuresToEject()) {
+            if (dead || consecutive >= settings.failuresToEject()) {
                 try {
                     locked(() -> eject(peer, consecutive, failure));
                 } catch (Throwable e) {
@@ -264,7 +264,7 @@ final class Peers {
 
     private boolean isFailure(Throwable failure) {
         try {
-            return options.failureException().test(failure);
+            return settings.failureException().test(failure);
         } catch (Throwable e) {
             log.error("The predicate for failures of {} threw; the call counts as a failure", what, e);
             return true;
@@ -293,7 +293,7 @@ final class Peers {
         if (!peer.isMissing() && registered().filter(Peer::isEjected).count() >= ejectionLimit()) {
             return;
         }
-        Duration time = peer.eject(ticker.nanos(), options.ejectionTime());
+        Duration time = peer.eject(ticker.nanos(), settings.ejectionTime());
         refresh();
         log.warn(
                 "{} gets no calls of {} for {}, after {} consecutive failures: {}",

@@ -2,8 +2,9 @@ package io.quorate.discovery;
 
 import io.quorate.Key;
 import io.quorate.discovery.ServiceSnapshot.Instance;
-import io.quorate.group.GroupProjection;
+import io.quorate.group.GroupMember;
 import io.quorate.group.GroupSnapshot;
+import io.quorate.group.Membership;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.recipe.Projection;
 import io.quorate.spi.WatchBatch;
@@ -21,11 +22,11 @@ final class ServiceProjection implements Projection<ServiceSnapshot> {
     private static final Logger log = EscapingLogger.of(ServiceProjection.class);
 
     private final Key group;
-    private final GroupProjection members;
+    private final Projection<GroupSnapshot> members;
     private final CloseMarker marker;
 
     /** The instances by member, so that each entry is read, and reported, once. */
-    private final Map<GroupSnapshot.Member, Optional<Instance>> read = new HashMap<>();
+    private final Map<GroupMember, Optional<Instance>> read = new HashMap<>();
 
     private @Nullable GroupSnapshot latestMembers;
     private ServiceSnapshot latest = empty();
@@ -34,7 +35,7 @@ final class ServiceProjection implements Projection<ServiceSnapshot> {
     ServiceProjection(Key group, CloseMarker marker) {
         this.marker = marker;
         this.group = group;
-        this.members = new GroupProjection(group);
+        this.members = Membership.projection(group);
     }
 
     @Override
@@ -58,7 +59,7 @@ final class ServiceProjection implements Projection<ServiceSnapshot> {
         return latest;
     }
 
-    private Optional<Instance> read(GroupSnapshot.Member member) {
+    private Optional<Instance> read(GroupMember member) {
         try {
             return Optional.of(ServiceNote.read(member.data(), member.joined()));
         } catch (IllegalArgumentException e) {

@@ -1,34 +1,57 @@
 package io.quorate.discovery;
 
-import io.quorate.QuorateException;
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.Key;
+import io.quorate.SessionClosedException;
+import io.quorate.discovery.ServiceSnapshot.Instance;
+import io.quorate.internal.Durations;
+import io.quorate.recipe.RecipeHandle;
+import io.quorate.recipe.RecipeHost;
+import io.quorate.recipe.RecipeState;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The registration of this instance in a service.
+ * Keeps this instance registered in a service until it is closed.
  *
- * <p>It begins when it is created, and registers the instance again by itself whenever its session has expired or its
- * entry was deleted. A lost connection does not change it. Safe for use by many threads.
+ * <p>The state is {@link RecipeState#ACTIVE} while callers can see the instance, {@link RecipeState#JOINING} until
+ * then, and {@link RecipeState#CLOSING} while it drains. The instance registers again by itself whenever its session
+ * has expired or its entry was deleted. A lost connection does not change the registration. Safe for use by many
+ * threads.
  */
-public interface ServiceRegistration extends AutoCloseable {
+public interface ServiceRegistration extends RecipeHandle {
 
-    /** Returns the name of the service. */
-    String name();
+    /** The key above all services. */
+    Key ROOT = Key.of("/services");
+
+    /**
+     * Returns a builder for a registration in the service with the given name.
+     *
+     * @param endpoint the address at which callers reach this instance
+     */
+    static Builder builder(String name, Endpoint endpoint) {
+        return new Builder(name, endpoint);
+    }
 
     /** Returns the address at which callers reach this instance. */
     Endpoint endpoint();
 
-    /** Returns whether callers can see this instance, and if not, why. */
-    State state();
+    /**
+     * Returns the {@linkplain Instance#registered() revision} that identifies this instance; empty unless it is active.
+     */
+    OptionalLong registered();
 
     /**
      * Takes this instance out of the service. Idempotent.
      *
-     * <p>Callers that see the change send no new calls. The entry disappears after the
-     * {@linkplain RegistrationOptions#drainTime() drain time}, and callers that have missed this time still learn that
-     * the instance has left and has not crashed. The future completes when the entry is gone or the session has ended;
-     * it never fails. Stop the server after that.
+     * <p>Callers that see the change send no new calls. The entry disappears after the {@linkplain Builder#drainTime
+     * drain time}, and callers that have missed this time still learn that the instance has left and has not crashed.
+     * The future completes when the entry is gone or the session has ended; it never fails. Stop the server after that.
      */
+    @Override
     CompletableFuture<Void> closeAsync();
 
     /**
@@ -39,24 +62,58 @@ public interface ServiceRegistration extends AutoCloseable {
     @Override
     void close();
 
-    /** Whether callers can see an instance. */
-    sealed interface State {
+    /**
+     * Collects the settings of a registration. A setter throws {@link IllegalArgumentException} if its value is out of
+     * range. Reusable, but not safe for use by many threads.
+     */
+    final class Builder {
+
+        private final String name;
+        private final Endpoint endpoint;
+        private Optional<String> zone = Optional.empty();
+        private int weight = 100;
+        private Duration drainTime = Duration.ofSeconds(5);
+
+        private Builder(String name, Endpoint endpoint) {
+            this.name = requireNonNull(name, "name");
+            this.endpoint = requireNonNull(endpoint, "endpoint");
+        }
 
         /**
-         * It is about to be registered, or to be registered again.
-         *
-         * @param lastFailure why the last attempt failed, if it did
+         * Sets the zone that the instance runs in, such as {@code eu-west-1b}; 1 to 64 printable characters. Callers
+         * prefer instances in their own zone. By default there is none.
          */
-        record Registering(Optional<QuorateException> lastFailure) implements State {}
+        public Builder zone(String zone) {
+            this.zone = Optional.of(Instance.checkZone(zone));
+            return this;
+        }
 
         /**
-         * It is registered.
-         *
-         * @param revision the revision at which it was registered, which identifies it in a {@link ServiceSnapshot}
+         * Sets how many calls this instance gets in proportion to others; 1 to 1,000, 100 by default. An instance with
+         * weight 10 gets a tenth of the calls of one with the default.
          */
-        record Registered(long revision) implements State {}
+        public Builder weight(int weight) {
+            this.weight = Instance.checkWeight(weight);
+            return this;
+        }
 
-        /** It was closed, or its client was, and takes no new calls. */
-        record Closed() implements State {}
+        /**
+         * Sets how long the instance stays registered after it has been closed, marked as one that takes no new calls;
+         * 0 to 1 hour, 5 seconds by default. Callers have this time to notice. With a shorter time, {@code close()}
+         * still waits up to 2 seconds for the backend to confirm that the instance leaves.
+         */
+        public Builder drainTime(Duration drainTime) {
+            this.drainTime = Durations.requireBetween("drain time", drainTime, Duration.ZERO, Duration.ofHours(1));
+            return this;
+        }
+
+        /**
+         * Begins to register the instance, and returns without waiting. Call it once the server accepts connections.
+         *
+         * @throws SessionClosedException if the client is closed
+         */
+        public ServiceRegistration start(RecipeHost host) {
+            return GroupRegistration.start(host, name, new Instance(endpoint, zone, weight, false, 0), drainTime);
+        }
     }
 }

@@ -1,5 +1,8 @@
 package io.quorate.discovery;
 
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.internal.Printable;
 import java.util.List;
 import java.util.Optional;
 
@@ -22,10 +25,11 @@ public record ServiceSnapshot(long revision, Origin origin, List<Instance> insta
 
     /** Where the instances were read. */
     public enum Origin {
-        /** In the backend, be it reachable at the moment or not. */
+        /** In the backend, whether or not it is reachable at the moment. */
         BACKEND,
         /**
-         * In the {@linkplain BalancerOptions#lastGoodFile() last good file}, because the backend has not answered yet.
+         * In the {@linkplain ServiceBalancer.Builder#lastGoodFile last good file}, because the backend has not answered
+         * yet.
          */
         LAST_GOOD_FILE
     }
@@ -42,15 +46,37 @@ public record ServiceSnapshot(long revision, Origin origin, List<Instance> insta
      */
     public record Instance(Endpoint endpoint, Optional<String> zone, int weight, boolean draining, long registered) {
 
+        private static final int MAX_WEIGHT = 1_000;
+        private static final int MAX_ZONE_LENGTH = 64;
+
         /**
          * Checks the zone and the weight.
          *
-         * @throws IllegalArgumentException if {@link RegistrationOptions} refuse them
+         * @throws IllegalArgumentException if {@link ServiceRegistration.Builder} would refuse them
          */
         public Instance {
-            RegistrationOptions.Builder options = RegistrationOptions.builder().weight(weight);
-            zone.ifPresent(options::zone);
-            options.build();
+            zone.ifPresent(Instance::checkZone);
+            checkWeight(weight);
+        }
+
+        static String checkZone(String zone) {
+            requireNonNull(zone, "zone");
+            if (zone.isBlank() || zone.length() > MAX_ZONE_LENGTH || !Printable.isPrintable(zone)) {
+                throw new IllegalArgumentException("the zone must have 1 to " + MAX_ZONE_LENGTH
+                        + " characters, none of them a control character or an invisible one");
+            }
+            return zone;
+        }
+
+        static int checkWeight(int weight) {
+            if (weight < 1 || weight > MAX_WEIGHT) {
+                throw new IllegalArgumentException("the weight must be 1 to " + MAX_WEIGHT + ", but is " + weight);
+            }
+            return weight;
+        }
+
+        Instance asDraining() {
+            return new Instance(endpoint, zone, weight, true, registered);
         }
     }
 }

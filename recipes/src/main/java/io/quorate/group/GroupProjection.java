@@ -7,13 +7,12 @@ import io.quorate.spi.WatchBatch;
 import java.util.List;
 
 /** Computes the members of a group from the tickets in its queue. */
-public final class GroupProjection implements Projection<GroupSnapshot> {
+final class GroupProjection implements Projection<GroupSnapshot> {
 
-    private final OrderedTickets<GroupSnapshot.Member> members;
+    private final OrderedTickets<GroupMember> members;
     private GroupSnapshot latest = empty();
 
-    /** Creates a projection of a group without members. */
-    public GroupProjection(Key queue) {
+    GroupProjection(Key queue) {
         this.members = new OrderedTickets<>(queue, MemberNote::read);
     }
 
@@ -25,7 +24,7 @@ public final class GroupProjection implements Projection<GroupSnapshot> {
     @Override
     public GroupSnapshot apply(WatchBatch batch) {
         if (members.apply(batch)) {
-            List<GroupSnapshot.Member> now = members.list();
+            List<GroupMember> now = members.list();
             // A new session reads the whole group again, mostly without a difference.
             if (!batch.initial() || !now.equals(latest.members())) {
                 // A new session finds nothing where an empty group was, and does not know since when.

@@ -1,8 +1,11 @@
 package io.quorate.group;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.Bytes;
 import io.quorate.Entry;
 import io.quorate.SessionId;
+import io.quorate.TooLargeException;
 import java.util.Arrays;
 
 /**
@@ -13,6 +16,15 @@ final class MemberNote {
 
     private MemberNote() {}
 
+    /** Returns the data of a member of a group, unless it is too large. */
+    static Bytes checkData(String group, Bytes data) {
+        if (requireNonNull(data, "data").size() > Membership.MAX_DATA_BYTES) {
+            throw new TooLargeException(
+                    "bytes in the data of a member of '" + group + "'", Membership.MAX_DATA_BYTES, data.size());
+        }
+        return data;
+    }
+
     static Bytes of(Bytes ownerName, Bytes data) {
         byte[] note = Arrays.copyOf(ownerName.toByteArray(), ownerName.size() + 1 + data.size());
         note[ownerName.size()] = '\n';
@@ -21,7 +33,7 @@ final class MemberNote {
     }
 
     /** Reads the ticket of a member. Its owner is a member even if the content is malformed. */
-    static GroupSnapshot.Member read(Entry ticket) {
+    static GroupMember read(Entry ticket) {
         byte[] note = ticket.optionalValue().orElse(Bytes.EMPTY).toByteArray();
         int end = 0;
         while (end < note.length && note[end] != '\n') {
@@ -30,7 +42,7 @@ final class MemberNote {
         Bytes owner = Bytes.of(Arrays.copyOf(note, end));
         Bytes data = end < note.length ? Bytes.of(Arrays.copyOfRange(note, end + 1, note.length)) : Bytes.EMPTY;
         SessionId session = ticket.owner();
-        return new GroupSnapshot.Member(
+        return new GroupMember(
                 owner.size() == 0 ? "(unknown)" : owner.utf8(),
                 data,
                 session == null ? new SessionId(0) : session,

@@ -1,66 +1,129 @@
 package io.quorate.group;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.Bytes;
-import io.quorate.QuorateException;
+import io.quorate.Key;
+import io.quorate.SessionClosedException;
 import io.quorate.TooLargeException;
-import java.util.Optional;
+import io.quorate.Watcher;
+import io.quorate.recipe.Projection;
+import io.quorate.recipe.RecipeHandle;
+import io.quorate.recipe.RecipeHost;
+import io.quorate.recipe.RecipeState;
+import java.util.OptionalLong;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The place of this instance in a group.
+ * Keeps this instance listed in a group until it is closed.
  *
- * <p>It begins to join when it is created, and joins again by itself whenever its session has expired or its entry was
- * deleted. A lost connection does not change the membership. An instance that restarts is a new member, beside the old
- * one until that one's session ends. Safe for use by many threads.
+ * <p>The state is {@link RecipeState#ACTIVE} while the instance is listed, and {@link RecipeState#JOINING} until then.
+ * The instance joins again by itself whenever its session has expired or its entry was deleted. A lost connection does
+ * not change the membership. An instance that restarts is a new member, beside the old one until that one's session
+ * ends. Safe for use by many threads.
  */
-public interface Membership extends AutoCloseable {
+public interface Membership extends RecipeHandle {
+
+    /** The key above all groups. */
+    Key ROOT = Key.of("/groups");
 
     /** The most bytes of data that a member can have. */
     int MAX_DATA_BYTES = 4096;
 
-    /** Returns the name of the group. */
-    String name();
+    /** Returns a builder for a membership in the group with the given name. */
+    static Builder builder(String name) {
+        return new Builder(name);
+    }
 
-    /** Returns whether this instance is listed, and if not, why. */
-    State state();
+    /**
+     * Watches the members of a group, without being one.
+     *
+     * @throws SessionClosedException if the client is closed
+     */
+    static Watcher<GroupSnapshot> watch(RecipeHost host, String name) {
+        Key group = host.context().key(ROOT, name);
+        return host.context().watch("group", name, group, projection(group));
+    }
+
+    /**
+     * Watches all groups that have members, by their names. For tools.
+     *
+     * @throws SessionClosedException if the client is closed
+     */
+    static Watcher<SortedMap<String, GroupSnapshot>> watchAll(RecipeHost host) {
+        return host.context()
+                .watch("all groups", ROOT.toString(), ROOT, Projection.byName(ROOT, Membership::projection));
+    }
+
+    /**
+     * Returns a new projection to the members of a group, for a recipe that is built on one.
+     *
+     * @param group the {@linkplain io.quorate.recipe.RecipeContext#key(Key, String) key} of the group's name below its
+     *     {@linkplain Builder#root root}
+     */
+    static Projection<GroupSnapshot> projection(Key group) {
+        return new GroupProjection(requireNonNull(group, "group"));
+    }
+
+    /**
+     * Returns the {@linkplain GroupMember#joined() revision} that identifies this member; empty unless it is listed.
+     */
+    OptionalLong joined();
 
     /**
      * Replaces the data of this member, also if it is still about to join. Does not wait: watchers see the latest data
      * soon, and may miss data that was replaced at once.
      *
      * @throws TooLargeException if the data has more than {@value #MAX_DATA_BYTES} bytes
-     * @throws IllegalStateException if the membership is closed
+     * @throws SessionClosedException if the client is closed
+     * @throws IllegalStateException if only the membership is closed
      */
     void update(Bytes data);
 
     /**
-     * Leaves the group. Idempotent. The future completes when watchers can see it, or when the session has ended; it
-     * never fails.
+     * Returns a future that completes when the backend lists this member with its latest data. It fails if the
+     * membership is closed before that. It may complete on an event loop, so dependent stages must not block.
      */
-    CompletableFuture<Void> closeAsync();
+    CompletableFuture<Void> whenWritten();
 
-    /** Leaves the group as {@link #closeAsync()} does, without waiting. */
-    @Override
-    void close();
+    /** Collects the settings of a membership. Reusable, but not safe for use by many threads. */
+    final class Builder {
 
-    /** Whether an instance is listed in its group. */
-    sealed interface State {
+        private final String name;
+        private Bytes data = Bytes.EMPTY;
+        private Key root = ROOT;
 
-        /**
-         * It is about to join, or to join again.
-         *
-         * @param lastFailure why the last attempt failed, if it did
-         */
-        record Joining(Optional<QuorateException> lastFailure) implements State {}
+        private Builder(String name) {
+            this.name = requireNonNull(name, "name");
+        }
 
         /**
-         * It is a member.
+         * Sets what this member says about itself, such as its address; empty by default.
          *
-         * @param joined the revision at which it joined, which identifies it in a {@link GroupSnapshot}
+         * @throws TooLargeException if the data has more than {@value Membership#MAX_DATA_BYTES} bytes
          */
-        record Joined(long joined) implements State {}
+        public Builder data(Bytes data) {
+            this.data = MemberNote.checkData(name, data);
+            return this;
+        }
 
-        /** It was closed, or its client was. */
-        record Closed() implements State {}
+        /**
+         * Sets the key above the group, for a recipe that is built on one; {@link Membership#ROOT} by default. Watch
+         * such a group with {@link Membership#projection}.
+         */
+        public Builder root(Key root) {
+            this.root = requireNonNull(root, "root");
+            return this;
+        }
+
+        /**
+         * Begins to join the group, and returns without waiting.
+         *
+         * @throws SessionClosedException if the client is closed
+         */
+        public Membership start(RecipeHost host) {
+            return TicketMembership.start(host, root, name, data);
+        }
     }
 }

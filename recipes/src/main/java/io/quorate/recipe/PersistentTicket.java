@@ -139,13 +139,13 @@ public final class PersistentTicket {
     /** Replaces the value, now and in all later tickets. */
     public void update(Bytes replacement) {
         value = replacement;
-        if (upToDate.isDone()) {
+        if (upToDate.isDone() && !ended) {
             upToDate = new CompletableFuture<>();
         }
         write();
     }
 
-    /** Completes when the backend has confirmed the latest value. It never does if the ticket ends before that. */
+    /** Completes when the backend has confirmed the latest value. It fails if the ticket is closed before that. */
     public CompletableFuture<Void> whenWritten() {
         return upToDate.copy();
     }
@@ -250,6 +250,7 @@ public final class PersistentTicket {
             sessions.close();
             rewrite.cancel();
             watch.close();
+            upToDate.cancel(false);
             if (request == null) {
                 release(session, ticket);
             }

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.net.MalformedURLException;
 import java.net.URI;
 import java.net.URL;
+import java.time.Duration;
+import java.util.List;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -82,22 +85,27 @@ final class EndpointTest {
     @ParameterizedTest
     @ValueSource(ints = {Integer.MIN_VALUE, -1, 0, 1_001, Integer.MAX_VALUE})
     void weightOutOfRangeIsRefused(int weight) {
-        assertThatThrownBy(() -> RegistrationOptions.builder().weight(weight).build())
+        assertThatThrownBy(() -> registration().weight(weight))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("1 to 1000");
     }
 
     @Test
-    void optionsKeepTheirValues() {
-        RegistrationOptions registration =
-                RegistrationOptions.builder().zone("b").weight(7).build();
-        assertThat(registration.toBuilder().build()).hasToString(registration.toString());
-        assertThatThrownBy(() -> registration.toBuilder().zone("a\nb").build())
-                .isInstanceOf(IllegalArgumentException.class);
-        BalancerOptions balancer =
-                BalancerOptions.builder().zone("b").failuresToEject(2).build();
-        assertThat(balancer.toBuilder().build()).hasToString(balancer.toString());
-        assertThatThrownBy(() -> balancer.toBuilder().failuresToEject(0).build())
-                .isInstanceOf(IllegalArgumentException.class);
+    void settersRefuseValuesOutOfRange() {
+        ServiceBalancer.Builder balancer = ServiceBalancer.builder("pay");
+        List<ThrowingCallable> setters = List.of(
+                () -> registration().zone("a\nb"),
+                () -> registration().drainTime(Duration.ofNanos(-1)),
+                () -> registration().drainTime(Duration.ofHours(1).plusNanos(1)),
+                () -> balancer.zone("z".repeat(65)),
+                () -> balancer.failuresToEject(0),
+                () -> balancer.ejectionTime(Duration.ZERO),
+                () -> balancer.fallbackDelay(Duration.ofNanos(-1)));
+
+        setters.forEach(setter -> assertThatThrownBy(setter).isInstanceOf(IllegalArgumentException.class));
+    }
+
+    private static ServiceRegistration.Builder registration() {
+        return ServiceRegistration.builder("pay", new Endpoint("pay", 8443));
     }
 }

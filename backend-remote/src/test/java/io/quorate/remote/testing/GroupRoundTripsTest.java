@@ -11,6 +11,7 @@ import io.quorate.Quorate;
 import io.quorate.Watcher;
 import io.quorate.group.GroupSnapshot;
 import io.quorate.group.Membership;
+import io.quorate.recipe.RecipeState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +50,7 @@ class GroupRoundTripsTest {
             Membership member = client.joinGroup("workers", Bytes.utf8("10.0.0.77"));
             Watcher<GroupSnapshot> group = client.watchGroup("workers");
             group.await(now -> now.size() == OTHERS + 1, Duration.ofSeconds(10));
-            await().until(() -> member.state() instanceof Membership.State.Joined);
+            await().until(() -> member.state() == RecipeState.ACTIVE);
             ours = joining.stop();
             Recording changing = proxy.startCounting();
             others.joinGroup("workers", Bytes.EMPTY);

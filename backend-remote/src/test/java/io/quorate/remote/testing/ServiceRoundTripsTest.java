@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.Quorate;
 import io.quorate.discovery.Endpoint;
-import io.quorate.discovery.RegistrationOptions;
 import io.quorate.discovery.ServiceBalancer;
 import io.quorate.discovery.ServiceRegistration;
+import io.quorate.recipe.RecipeState;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -35,7 +35,7 @@ class ServiceRoundTripsTest {
 
             Recording registering = proxy.startCounting();
             ServiceRegistration own = register(client, OTHERS + 1);
-            await().until(() -> own.state() instanceof ServiceRegistration.State.Registered);
+            await().until(() -> own.state() == RecipeState.ACTIVE);
             Counts registered = registering.stop();
             Recording reading = proxy.startCounting();
             ServiceBalancer payments = client.watchService("payments");
@@ -65,9 +65,8 @@ class ServiceRoundTripsTest {
     }
 
     private static ServiceRegistration register(Quorate client, int port) {
-        return client.registerService(
-                "payments",
-                new Endpoint("10.0.0.7", port),
-                RegistrationOptions.builder().drainTime(Duration.ZERO).build());
+        return ServiceRegistration.builder("payments", new Endpoint("10.0.0.7", port))
+                .drainTime(Duration.ZERO)
+                .start(client);
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.cli;
 
 import io.quorate.Quorate;
+import io.quorate.group.GroupMember;
 import io.quorate.group.GroupSnapshot;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -45,7 +46,7 @@ final class GroupsCommand implements Callable<Integer> {
         }
     }
 
-    private static Map<String, Object> row(GroupSnapshot.Member member) {
+    private static Map<String, Object> row(GroupMember member) {
         Map<String, Object> row = new LinkedHashMap<>();
         row.put("member", member.owner());
         row.put("joined", member.since());

@@ -9,7 +9,6 @@ import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
 import io.quorate.Subscription;
 import io.quorate.discovery.Endpoint;
-import io.quorate.discovery.RegistrationOptions;
 import io.quorate.lease.Lease;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
@@ -358,10 +357,7 @@ final class TaskOutageTest extends RecipeContract {
         TaskQueue queue = client.taskQueue(NAME);
         put(queue, 1);
         TaskLease task = await(queue.takeAsync());
-        client.registerService(
-                "shop",
-                new Endpoint("localhost", 1),
-                RegistrationOptions.builder().build());
+        client.registerService("shop", new Endpoint("localhost", 1));
         time().advance(Duration.ofSeconds(1));
 
         CompletableFuture<Void> closed = client.closeAsync();

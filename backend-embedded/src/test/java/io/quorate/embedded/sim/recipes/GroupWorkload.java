@@ -5,6 +5,7 @@ import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.Watcher;
 import io.quorate.embedded.sim.SimulatedEngine;
+import io.quorate.group.GroupMember;
 import io.quorate.group.GroupSnapshot;
 import io.quorate.group.Membership;
 import java.util.ArrayList;
@@ -38,11 +39,11 @@ final class GroupWorkload implements Workload {
     }
 
     /** A membership with its expected data. */
-    private static final class Member {
+    private static final class OpenMembership {
         private final Membership membership;
         private String data;
 
-        Member(Membership membership, String data) {
+        OpenMembership(Membership membership, String data) {
             this.membership = membership;
             this.data = data;
         }
@@ -52,7 +53,7 @@ final class GroupWorkload implements Workload {
     private final class Instance {
         private final RecipeClient client;
         private final Watcher<GroupSnapshot> watcher;
-        private final List<Member> members = new ArrayList<>();
+        private final List<OpenMembership> members = new ArrayList<>();
 
         /** The members that the listener knows from the differences alone. */
         private final Set<Long> listed = new HashSet<>();
@@ -89,7 +90,7 @@ final class GroupWorkload implements Workload {
 
         boolean knowsAllMembers() {
             return listed.equals(watcher.current().members().stream()
-                    .map(GroupSnapshot.Member::joined)
+                    .map(GroupMember::joined)
                     .collect(Collectors.toSet()));
         }
 
@@ -104,7 +105,7 @@ final class GroupWorkload implements Workload {
             String data = "data " + ++updates + " of release " + client.release();
             if (members.isEmpty() || (members.size() < 3 && client.random().chance(0.3))) {
                 client.trace(() -> "joins with " + data);
-                members.add(new Member(client.quorate().joinGroup(NAME, Bytes.utf8(data)), data));
+                members.add(new OpenMembership(client.quorate().joinGroup(NAME, Bytes.utf8(data)), data));
             } else {
                 int which = client.random().below(members.size());
                 if (client.random().chance(0.4)) {

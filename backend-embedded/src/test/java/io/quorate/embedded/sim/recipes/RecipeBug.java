@@ -170,7 +170,7 @@ enum RecipeBug {
     // ---- service discovery
 
     /** An instance that closes looks like a crashed one. */
-    GOODBYE_IS_NOT_SAID(Source.REGISTRATION, "if (mayBeListed) { drain();", "if (mayBeListed) { leave();"),
+    CLOSE_LOOKS_LIKE_A_CRASH(Source.REGISTRATION, "context().openSession() != null;", "false;"),
     /** A caller keeps a closed instance if its watch has skipped the drain. */
     SKIPPED_DRAIN_LOOKS_LIKE_A_CRASH(Source.PEERS, "afterClose || !peer.isConfirmed()", "!peer.isConfirmed()"),
     /** A caller ejects any number of instances. */

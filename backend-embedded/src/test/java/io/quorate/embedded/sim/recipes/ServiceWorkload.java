@@ -3,9 +3,7 @@ package io.quorate.embedded.sim.recipes;
 import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
 import io.quorate.Key;
-import io.quorate.discovery.BalancerOptions;
 import io.quorate.discovery.Endpoint;
-import io.quorate.discovery.RegistrationOptions;
 import io.quorate.discovery.ServiceBalancer;
 import io.quorate.discovery.ServiceBalancer.View;
 import io.quorate.discovery.ServiceRegistration;
@@ -43,11 +41,6 @@ final class ServiceWorkload implements Workload {
     private static final List<Duration> DRAIN_TIMES =
             List.of(Duration.ZERO, Duration.ofMillis(100), Duration.ofSeconds(2));
 
-    private static final BalancerOptions CALLERS = BalancerOptions.builder()
-            .failuresToEject(2)
-            .ejectionTime(Duration.ofMillis(300))
-            .build();
-
     private final SimulatedEngine engine;
     private final QueueTruth truth;
     private final boolean hasOperator;
@@ -83,7 +76,10 @@ final class ServiceWorkload implements Workload {
 
         Participant(RecipeClient client) {
             this.client = client;
-            this.balancer = client.quorate().watchService(NAME, CALLERS);
+            this.balancer = ServiceBalancer.builder(NAME)
+                    .failuresToEject(2)
+                    .ejectionTime(Duration.ofMillis(300))
+                    .start(client.quorate());
             this.port = firstPorts.computeIfAbsent(client.instanceName(), name -> 1 + 1_000 * firstPorts.size());
             var unused = balancer.onChange(change -> seen(change.after()));
         }
@@ -117,12 +113,11 @@ final class ServiceWorkload implements Workload {
 
         void register() {
             Endpoint endpoint = new Endpoint("shop_payments", port++);
-            RegistrationOptions options = RegistrationOptions.builder()
+            ServiceRegistration.Builder registration = ServiceRegistration.builder(NAME, endpoint)
                     .weight(100 + client.release())
-                    .drainTime(DRAIN_TIMES.get((firstDrainTime + client.release()) % DRAIN_TIMES.size()))
-                    .build();
+                    .drainTime(DRAIN_TIMES.get((firstDrainTime + client.release()) % DRAIN_TIMES.size()));
             client.trace(() -> "registers " + endpoint);
-            open.add(client.quorate().registerService(NAME, endpoint, options));
+            open.add(registration.start(client.quorate()));
         }
 
         /** Makes a call. It fails if the instance has ended, or if the caller's own code or network fails. */

@@ -3,7 +3,6 @@ package io.quorate.samples.discovery;
 import com.sun.net.httpserver.HttpServer;
 import io.quorate.Quorate;
 import io.quorate.discovery.Endpoint;
-import io.quorate.discovery.RegistrationOptions;
 import io.quorate.discovery.ServiceBalancer;
 import io.quorate.discovery.ServiceRegistration;
 import io.quorate.samples.support.BackendArgument;
@@ -105,12 +104,9 @@ public final class BalancedCalls {
             });
             server.start();
             Endpoint endpoint = new Endpoint("127.0.0.1", server.getAddress().getPort());
-            registration = quorate.registerService(
-                    "payments",
-                    endpoint,
-                    RegistrationOptions.builder()
-                            .drainTime(Duration.ofMillis(500))
-                            .build());
+            registration = ServiceRegistration.builder("payments", endpoint)
+                    .drainTime(Duration.ofMillis(500))
+                    .start(quorate);
         }
 
         void shutDown() {

@@ -3,6 +3,7 @@ package io.quorate.samples.group;
 import io.quorate.Bytes;
 import io.quorate.Quorate;
 import io.quorate.Watcher;
+import io.quorate.group.GroupMember;
 import io.quorate.group.GroupSnapshot;
 import io.quorate.group.Membership;
 import io.quorate.samples.support.BackendArgument;
@@ -28,7 +29,7 @@ public final class FirstGroup {
                 Watcher<GroupSnapshot> workers = quorate.watchGroup("workers");
                 Membership me = quorate.joinGroup("workers", Bytes.utf8("10.0.0.7:8080"))) {
             GroupSnapshot now = workers.await(group -> group.size() >= 1, Duration.ofSeconds(10));
-            for (GroupSnapshot.Member member : now.members()) {
+            for (GroupMember member : now.members()) {
                 System.out.println("Works at " + member.data().utf8());
             }
             me.update(Bytes.utf8("10.0.0.7:8080 busy"));

@@ -3,6 +3,7 @@ package io.quorate.samples.group;
 import io.quorate.Bytes;
 import io.quorate.Quorate;
 import io.quorate.Watcher;
+import io.quorate.group.GroupMember;
 import io.quorate.group.GroupSnapshot;
 import io.quorate.samples.support.BackendArgument;
 import io.quorate.samples.support.Timeline;
@@ -33,8 +34,8 @@ public final class SharedWork {
         try (Quorate monitor = open(backend, "monitor");
                 Watcher<GroupSnapshot> workers = monitor.watchGroup("workers")) {
             workers.onChange(change -> {
-                change.after().joinedSince(change.before()).forEach(member -> tell(member, "has joined"));
-                change.after().leftSince(change.before()).forEach(member -> tell(member, "has left"));
+                change.after().joinedSince(change.before()).forEach(member -> report(member, "has joined"));
+                change.after().leftSince(change.before()).forEach(member -> report(member, "has left"));
             });
             try (Quorate ana = open(backend, "ana")) {
                 ana.joinGroup("workers", Bytes.utf8("10.0.0.7:8080"));
@@ -55,11 +56,11 @@ public final class SharedWork {
 
     private void awaitSize(Watcher<GroupSnapshot> workers, int size) throws InterruptedException {
         GroupSnapshot now = workers.await(group -> group.size() == size, Duration.ofSeconds(30));
-        String names = now.members().stream().map(GroupSnapshot.Member::owner).collect(Collectors.joining(" and "));
+        String names = now.members().stream().map(GroupMember::owner).collect(Collectors.joining(" and "));
         timeline.tell("monitor", "sees %s", names.isEmpty() ? "no worker" : names);
     }
 
-    private void tell(GroupSnapshot.Member member, String what) {
+    private void report(GroupMember member, String what) {
         timeline.tell(member.owner(), "%s, at %s", what, member.data().utf8());
     }
 }

@@ -7,9 +7,7 @@ import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.discovery.BalancerOptions;
 import io.quorate.discovery.Endpoint;
-import io.quorate.discovery.RegistrationOptions;
 import io.quorate.discovery.ServiceBalancer;
 import io.quorate.discovery.ServiceBalancer.Pick;
 import io.quorate.discovery.ServiceBalancer.View;
@@ -37,14 +35,14 @@ abstract class BalancerContract extends RecipeContract {
 
     static final String NAME = "shop/payments";
     static final Key QUEUE = Key.of("/services/shop~/payments");
-    static final RegistrationOptions BRIEF =
-            RegistrationOptions.builder().drainTime(Duration.ofMillis(30)).build();
+    static final Duration BRIEF = Duration.ofMillis(30);
 
     /** Long enough for callers on a busy machine to see that an instance drains. */
-    static final RegistrationOptions NOTICEABLE =
-            RegistrationOptions.builder().drainTime(Duration.ofSeconds(1)).build();
+    static final Duration NOTICEABLE = Duration.ofSeconds(1);
 
-    static final BalancerOptions DEFAULTS = BalancerOptions.builder().build();
+    static ServiceRegistration.Builder registration(int port, Duration drainTime) {
+        return ServiceRegistration.builder(NAME, endpoint(port)).drainTime(drainTime);
+    }
 
     // ---- dividing the calls
 
@@ -52,9 +50,9 @@ abstract class BalancerContract extends RecipeContract {
     void callsAreDividedByWeight() {
         Quorate client = open("a");
         ServiceBalancer payments = client.watchService(NAME);
-        client.registerService(NAME, endpoint(1), BRIEF.toBuilder().weight(300).build());
-        client.registerService(NAME, endpoint(2), BRIEF);
-        client.registerService(NAME, endpoint(3), BRIEF.toBuilder().weight(1).build());
+        registration(1, BRIEF).weight(300).start(client);
+        registration(2, BRIEF).start(client);
+        registration(3, BRIEF).weight(1).start(client);
         eventually(() -> ports(payments).size() == 3, "all are listed");
 
         Map<Integer, Integer> picked = picked(payments, 4_010);
@@ -91,19 +89,16 @@ abstract class BalancerContract extends RecipeContract {
     @Test
     void callsStayInTheZoneAsLongAsItHasAnInstance() {
         Quorate client = open("a");
-        ServiceBalancer payments =
-                client.watchService(NAME, DEFAULTS.toBuilder().zone("b").build());
-        ServiceRegistration near = client.registerService(
-                NAME, endpoint(1), BRIEF.toBuilder().zone("b").build());
-        client.registerService(NAME, endpoint(2), BRIEF.toBuilder().zone("a").build());
-        client.registerService(NAME, endpoint(3), BRIEF);
+        ServiceBalancer payments = ServiceBalancer.builder(NAME).zone("b").start(client);
+        ServiceRegistration near = registration(1, BRIEF).zone("b").start(client);
+        registration(2, BRIEF).zone("a").start(client);
+        registration(3, BRIEF).start(client);
         eventually(() -> ports(payments).size() == 3, "all are listed");
         assertThat(picked(payments, 50)).containsOnlyKeys(1);
 
         payments.pick().failed(new ConnectException("Connection refused"));
         assertThat(picked(payments, 50)).as("it is ejected").containsOnlyKeys(2, 3);
-        ServiceRegistration replacement = client.registerService(
-                NAME, endpoint(4), BRIEF.toBuilder().zone("b").build());
+        ServiceRegistration replacement = registration(4, BRIEF).zone("b").start(client);
         eventually(() -> ports(payments).size() == 4, "all are listed");
         assertThat(picked(payments, 50)).containsOnlyKeys(4);
         CompletableFuture<Void> unused = near.closeAsync();
@@ -152,8 +147,8 @@ abstract class BalancerContract extends RecipeContract {
 
     @Test
     void balancerNeverEjectsAllInstances() {
-        ServiceBalancer payments = open("caller")
-                .watchService(NAME, DEFAULTS.toBuilder().failuresToEject(2).build());
+        ServiceBalancer payments =
+                ServiceBalancer.builder(NAME).failuresToEject(2).start(open("caller"));
         Session instances = crashable(1, 2, 3);
         listed(payments, 1, 2, 3);
 
@@ -174,8 +169,8 @@ abstract class BalancerContract extends RecipeContract {
     @Test
     void ejectionEndsAndGrowsIfTheNextCallFails() {
         Duration time = Duration.ofSeconds(1);
-        ServiceBalancer payments = open("caller")
-                .watchService(NAME, DEFAULTS.toBuilder().ejectionTime(time).build());
+        ServiceBalancer payments =
+                ServiceBalancer.builder(NAME).ejectionTime(time).start(open("caller"));
         Session instances = crashable(1, 2);
         listed(payments, 1, 2);
 
@@ -218,8 +213,8 @@ abstract class BalancerContract extends RecipeContract {
 
     @Test
     void eachCallIsCountedOnceHoweverItEnds() {
-        ServiceBalancer payments = open("caller")
-                .watchService(NAME, DEFAULTS.toBuilder().failuresToEject(1).build());
+        ServiceBalancer payments =
+                ServiceBalancer.builder(NAME).failuresToEject(1).start(open("caller"));
         Session instances = crashable(1, 2);
         listed(payments, 1, 2);
 
@@ -257,15 +252,12 @@ abstract class BalancerContract extends RecipeContract {
 
     @Test
     void predicateAndFailureThatThrowHideNothing() {
-        ServiceBalancer payments = open("caller")
-                .watchService(
-                        NAME,
-                        DEFAULTS.toBuilder()
-                                .failuresToEject(1)
-                                .failureException(failure -> {
-                                    throw new AssertionError("a user's predicate fails");
-                                })
-                                .build());
+        ServiceBalancer payments = ServiceBalancer.builder(NAME)
+                .failuresToEject(1)
+                .failureException(failure -> {
+                    throw new AssertionError("a user's predicate fails");
+                })
+                .start(open("caller"));
         Session instances = crashable(1, 2);
         listed(payments, 1, 2);
 

@@ -6,14 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
 import io.quorate.Quorate;
-import io.quorate.discovery.BalancerOptions;
 import io.quorate.discovery.Endpoint;
 import io.quorate.discovery.NoInstanceException;
-import io.quorate.discovery.RegistrationOptions;
 import io.quorate.discovery.ServiceBalancer;
 import io.quorate.discovery.ServiceBalancer.Pick;
 import io.quorate.discovery.ServiceBalancer.View;
 import io.quorate.discovery.ServiceRegistration;
+import io.quorate.recipe.RecipeState;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
@@ -42,8 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Contract of service discovery during deployments, restarts and outages. Part of {@link DiscoveryContract}. */
 abstract class DeploymentContract extends BalancerContract {
 
-    private static final RegistrationOptions AT_ONCE =
-            RegistrationOptions.builder().drainTime(Duration.ZERO).build();
+    private static final Duration AT_ONCE = Duration.ZERO;
 
     @TempDir
     @SuppressWarnings("NullAway.Init")
@@ -56,7 +54,7 @@ abstract class DeploymentContract extends BalancerContract {
         ServiceBalancer payments = open("caller").watchService(NAME);
         for (int port = 1; port <= 4; port++) {
             Quorate client = open("a");
-            ServiceRegistration only = client.registerService(NAME, endpoint(port), AT_ONCE);
+            ServiceRegistration only = registration(port, AT_ONCE).start(client);
             listed(payments, port);
 
             await(port % 2 == 0 ? only.closeAsync() : client.closeAsync());
@@ -72,9 +70,9 @@ abstract class DeploymentContract extends BalancerContract {
         Quorate caller = open("caller");
         ServiceBalancer payments = caller.watchService(NAME);
         Quorate leaving = open("a");
-        leaving.registerService(NAME, endpoint(1), BRIEF);
+        registration(1, BRIEF).start(leaving);
         listed(payments, 1);
-        leaving.registerService(NAME, endpoint(2), BRIEF);
+        registration(2, BRIEF).start(leaving);
         listed(payments, 1, 2);
         Session session = session(caller);
         fixture().cut(session);
@@ -97,7 +95,7 @@ abstract class DeploymentContract extends BalancerContract {
                         ? CompletableFuture.failedFuture(new BackendUnavailableException("overloaded", null))
                         : call.get());
         ServiceBalancer payments = open("caller").watchService(NAME);
-        ServiceRegistration only = open(backend, options("a")).registerService(NAME, endpoint(1), AT_ONCE);
+        ServiceRegistration only = registration(1, AT_ONCE).start(open(backend, options("a")));
         listed(payments, 1);
         refuses.set(true);
 
@@ -112,16 +110,16 @@ abstract class DeploymentContract extends BalancerContract {
         fixture().require(Fault.STOP_SERVICE);
         VirtualTime unused = virtualTime();
         Path file = directory.resolve("payments.last-good");
-        BalancerOptions options = DEFAULTS.toBuilder().lastGoodFile(file).build();
+        ServiceBalancer.Builder withFile = ServiceBalancer.builder(NAME).lastGoodFile(file);
         Quorate earlier = open("caller");
-        await(earlier.registerService(NAME, endpoint(2), AT_ONCE).closeAsync());
+        await(registration(2, AT_ONCE).start(earlier).closeAsync());
         Session cutOff = crashable(1);
-        earlier.watchService(NAME, options);
+        withFile.start(earlier);
         eventually(() -> contains(file, "port=1"), "the file has the instance");
         await(earlier.closeAsync());
         await(cutOff.closeAsync());
         fixture().stopService();
-        ServiceBalancer payments = openLazily("caller").watchService(NAME, options);
+        ServiceBalancer payments = withFile.start(openLazily("caller"));
         listed(payments, 1);
         assertThat(picked(payments, 1)).containsOnlyKeys(1);
 
@@ -135,7 +133,7 @@ abstract class DeploymentContract extends BalancerContract {
     void earlierCloseDoesNotEndTheLastResort() {
         ServiceBalancer payments = open("caller").watchService(NAME);
         Session cutOff = crashable(1);
-        ServiceRegistration leaving = open("a").registerService(NAME, endpoint(2), AT_ONCE);
+        ServiceRegistration leaving = registration(2, AT_ONCE).start(open("a"));
         listed(payments, 1, 2);
         await(leaving.closeAsync());
         eventually(() -> payments.current().instances().size() == 1, "the entry is gone");
@@ -150,7 +148,7 @@ abstract class DeploymentContract extends BalancerContract {
     void crashedInstanceDoesNotReturnWhenOthersClose() {
         ServiceBalancer payments = open("caller").watchService(NAME);
         Session crashed = crashable(1);
-        ServiceRegistration last = open("a").registerService(NAME, endpoint(2), BRIEF);
+        ServiceRegistration last = registration(2, BRIEF).start(open("a"));
         listed(payments, 1, 2);
         await(crashed.closeAsync());
         listed(payments, 2);
@@ -167,7 +165,7 @@ abstract class DeploymentContract extends BalancerContract {
         VirtualTime time = virtualTime();
         Quorate client = open("a", Duration.ofSeconds(30));
         ServiceBalancer payments = open("caller").watchService(NAME);
-        ServiceRegistration only = client.registerService(NAME, endpoint(1), AT_ONCE);
+        ServiceRegistration only = registration(1, AT_ONCE).start(client);
         listed(payments, 1);
         Session session = session(client);
         fixture().hang(session);
@@ -175,7 +173,7 @@ abstract class DeploymentContract extends BalancerContract {
         CompletableFuture<Void> closed = client.closeAsync();
         time.advance(Duration.ofSeconds(3));
 
-        assertThat(only.state()).isEqualTo(new ServiceRegistration.State.Closed());
+        assertThat(only.state()).isEqualTo(RecipeState.CLOSED);
         assertThatThrownBy(() -> await(client.session())).hasMessageContaining("closed");
         fixture().restore(session);
         await(closed);
@@ -188,8 +186,7 @@ abstract class DeploymentContract extends BalancerContract {
         ServiceBalancer payments = open("caller").watchService(NAME);
         Session crashed = crashable(1, 2);
 
-        open("crashing")
-                .registerService(NAME, endpoint(1), BRIEF.toBuilder().weight(25).build());
+        registration(1, BRIEF).weight(25).start(open("crashing"));
 
         listed(payments, 1, 2, 1);
         assertThat(picked(payments, 5_000).get(1)).isBetween(800, 1_200);
@@ -207,7 +204,7 @@ abstract class DeploymentContract extends BalancerContract {
         other.close();
         assertThat(picked(payments, 50)).containsOnlyKeys(2);
 
-        open("crashing").registerService(NAME, endpoint(1), BRIEF);
+        registration(1, BRIEF).start(open("crashing"));
         listed(payments, 1, 2, 1);
 
         assertThat(picked(payments, 100).get(1)).as("the old call is no load").isGreaterThan(20);
@@ -222,7 +219,7 @@ abstract class DeploymentContract extends BalancerContract {
         Session killed = crashable();
         await(killed.enqueue(QUEUE, "m", Bytes.utf8(entry(1).replace("draining=false", "draining=true"))));
 
-        open("crashing").registerService(NAME, endpoint(1), BRIEF);
+        registration(1, BRIEF).start(open("crashing"));
 
         listed(payments, 1);
         assertThat(picked(payments, 10)).containsOnlyKeys(1);
@@ -235,7 +232,7 @@ abstract class DeploymentContract extends BalancerContract {
     void predecessorOfAClosedInstanceIsNotKept() {
         ServiceBalancer payments = open("caller").watchService(NAME);
         Session crashed = crashable(1);
-        ServiceRegistration restarted = open("crashing").registerService(NAME, endpoint(1), AT_ONCE);
+        ServiceRegistration restarted = registration(1, AT_ONCE).start(open("crashing"));
         listed(payments, 1, 1);
         await(restarted.closeAsync());
         eventually(() -> payments.current().instances().size() == 1, "only the old entry is left");
@@ -253,8 +250,8 @@ abstract class DeploymentContract extends BalancerContract {
     void vanishedInstanceIsForgottenAlthoughItAnswers() {
         VirtualTime time = virtualTime();
         Path file = directory.resolve("payments.last-good");
-        ServiceBalancer payments = open("caller")
-                .watchService(NAME, DEFAULTS.toBuilder().lastGoodFile(file).build());
+        ServiceBalancer payments =
+                ServiceBalancer.builder(NAME).lastGoodFile(file).start(open("caller"));
         Session killed = crashable(1);
         listed(payments, 1);
         await(killed.closeAsync());
@@ -334,8 +331,7 @@ abstract class DeploymentContract extends BalancerContract {
 
     @Test
     void otherZonesHelpIfMostOfAZoneIsEjected() {
-        ServiceBalancer payments =
-                open("caller").watchService(NAME, DEFAULTS.toBuilder().zone("b").build());
+        ServiceBalancer payments = ServiceBalancer.builder(NAME).zone("b").start(open("caller"));
         Session instances = crashable(4, 5, 6);
         for (int port = 1; port <= 3; port++) {
             await(instances.enqueue(QUEUE, "m", Bytes.utf8(entry(port) + "zone=b\n")));
@@ -355,7 +351,9 @@ abstract class DeploymentContract extends BalancerContract {
         Quorate client = open("a");
         ServiceBalancer payments = client.watchService(NAME);
 
-        client.registerService(NAME, new Endpoint("shop_payments_1", 1), BRIEF);
+        ServiceRegistration.builder(NAME, new Endpoint("shop_payments_1", 1))
+                .drainTime(BRIEF)
+                .start(client);
 
         listed(payments, 1);
         assertThat(payments.call(Endpoint::toString)).isEqualTo("shop_payments_1:1");
@@ -384,8 +382,8 @@ abstract class DeploymentContract extends BalancerContract {
         Path file = Files.write(Files.createTempFile(directory, "payments", ""), bytes.toByteArray());
         fixture().stopService();
 
-        ServiceBalancer payments = openLazily("caller")
-                .watchService(NAME, DEFAULTS.toBuilder().lastGoodFile(file).build());
+        ServiceBalancer payments =
+                ServiceBalancer.builder(NAME).lastGoodFile(file).start(openLazily("caller"));
 
         listed(payments, 1, 2);
         assertThat(payments.current().invalid()).isOne();
@@ -398,8 +396,8 @@ abstract class DeploymentContract extends BalancerContract {
     void hangingListenerStopsNeitherCallsNorTheFile() {
         assumeRealTime();
         Path file = directory.resolve("payments.last-good");
-        BalancerOptions options = DEFAULTS.toBuilder().lastGoodFile(file).build();
-        ServiceBalancer payments = open("caller").watchService(NAME, options);
+        ServiceBalancer.Builder withFile = ServiceBalancer.builder(NAME).lastGoodFile(file);
+        ServiceBalancer payments = withFile.start(open("caller"));
         CompletableFuture<Void> hangs = new CompletableFuture<>();
         CompletableFuture<Void> mayReturn = new CompletableFuture<>();
         payments.onChange(change -> {

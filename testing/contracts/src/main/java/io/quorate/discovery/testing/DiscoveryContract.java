@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.Bytes;
 import io.quorate.Quorate;
 import io.quorate.SessionClosedException;
-import io.quorate.discovery.BalancerOptions;
 import io.quorate.discovery.Endpoint;
 import io.quorate.discovery.NoInstanceException;
 import io.quorate.discovery.ServiceBalancer;
@@ -15,6 +14,7 @@ import io.quorate.discovery.ServiceBalancer.View;
 import io.quorate.discovery.ServiceRegistration;
 import io.quorate.discovery.ServiceSnapshot;
 import io.quorate.discovery.ServiceSnapshot.Instance;
+import io.quorate.recipe.RecipeState;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.testing.Fault;
@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -45,11 +46,11 @@ public abstract class DiscoveryContract extends DeploymentContract {
     void balancerListsTheRegisteredInstances() {
         Quorate caller = open("caller");
         ServiceBalancer payments = caller.watchService(NAME);
-        ServiceRegistration first = open("a")
-                .registerService(
-                        NAME, endpoint(1), BRIEF.toBuilder().zone("b").weight(7).build());
+        ServiceRegistration first = registration(1, BRIEF).zone("b").weight(7).start(open("a"));
         listed(payments, 1);
-        ServiceRegistration second = caller.registerService(NAME, new Endpoint("fd00::7", 2), BRIEF);
+        ServiceRegistration second = ServiceRegistration.builder(NAME, new Endpoint("fd00::7", 2))
+                .drainTime(BRIEF)
+                .start(caller);
         listed(payments, 1, 2);
 
         ServiceSnapshot now = payments.current();
@@ -58,9 +59,8 @@ public abstract class DiscoveryContract extends DeploymentContract {
         assertThat(now.instances().get(0).weight()).isEqualTo(7);
         assertThat(now.instances().get(1).endpoint()).hasToString("[fd00::7]:2");
         eventually(
-                () -> first.state()
-                        .equals(new ServiceRegistration.State.Registered(
-                                now.instances().get(0).registered())),
+                () -> first.registered()
+                        .equals(OptionalLong.of(now.instances().get(0).registered())),
                 "the instance knows its registration");
         assertThat(first.name()).isEqualTo(NAME);
         assertThat(second.endpoint()).isEqualTo(new Endpoint("[fd00::7]", 2));
@@ -71,7 +71,7 @@ public abstract class DiscoveryContract extends DeploymentContract {
     @Test
     void lastDrainedInstanceIsRemoved() {
         ServiceBalancer payments = open("caller").watchService(NAME);
-        ServiceRegistration only = open("a").registerService(NAME, endpoint(1), NOTICEABLE);
+        ServiceRegistration only = registration(1, NOTICEABLE).start(open("a"));
         listed(payments, 1);
 
         CompletableFuture<Void> gone = only.closeAsync();
@@ -80,8 +80,10 @@ public abstract class DiscoveryContract extends DeploymentContract {
         assertThatThrownBy(payments::pick)
                 .isInstanceOf(NoInstanceException.class)
                 .hasMessageContaining(NAME);
-        assertThat(only.state()).isEqualTo(new ServiceRegistration.State.Closed());
+        assertThat(only.state()).isIn(RecipeState.CLOSING, RecipeState.CLOSED);
+        assertThat(only.registered()).isEmpty();
         await(gone);
+        assertThat(only.state()).isEqualTo(RecipeState.CLOSED);
         listed(payments);
         assertThatThrownBy(() -> payments.call(endpoint -> "answer")).isInstanceOf(NoInstanceException.class);
         assertThatThrownBy(() -> await(payments.callAsync(CompletableFuture::completedFuture)))
@@ -92,8 +94,8 @@ public abstract class DiscoveryContract extends DeploymentContract {
     void drainingInstanceFinishesItsCalls() {
         Quorate client = open("a");
         ServiceBalancer payments = client.watchService(NAME);
-        ServiceRegistration leaving = client.registerService(NAME, endpoint(1), BRIEF);
-        client.registerService(NAME, endpoint(2), BRIEF);
+        ServiceRegistration leaving = registration(1, BRIEF).start(client);
+        registration(2, BRIEF).start(client);
         listed(payments, 1, 2);
         List<Pick> calls = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
@@ -115,19 +117,19 @@ public abstract class DiscoveryContract extends DeploymentContract {
         assumeRealTime();
         ServiceBalancer payments = open("caller").watchService(NAME);
         Quorate client = open("a");
-        ServiceRegistration leaving = client.registerService(NAME, endpoint(1), NOTICEABLE);
-        client.registerService(NAME, endpoint(2), NOTICEABLE);
+        ServiceRegistration leaving = registration(1, NOTICEABLE).start(client);
+        registration(2, NOTICEABLE).start(client);
         listed(payments, 1, 2);
-        eventually(() -> leaving.state() instanceof ServiceRegistration.State.Registered, "it is registered");
+        eventually(() -> leaving.state() == RecipeState.ACTIVE, "it is registered");
 
         long begun = System.nanoTime();
         leaving.close();
 
-        assertThat(Duration.ofNanos(System.nanoTime() - begun)).isGreaterThanOrEqualTo(NOTICEABLE.drainTime());
+        assertThat(Duration.ofNanos(System.nanoTime() - begun)).isGreaterThanOrEqualTo(NOTICEABLE);
         listed(payments, 2);
         client.close();
         listed(payments);
-        assertThat(payments.view()).as("both said goodbye").isEmpty();
+        assertThat(payments.view()).as("both were closed").isEmpty();
     }
 
     @Test
@@ -152,7 +154,7 @@ public abstract class DiscoveryContract extends DeploymentContract {
                 valid + "zone= \n");
 
         invalid.forEach(text -> await(other.enqueue(QUEUE, "m", Bytes.utf8(text))));
-        client.registerService(NAME, endpoint(2), BRIEF);
+        registration(2, BRIEF).start(client);
 
         listed(payments, 1, 2);
         assertThat(payments.current().invalid()).isEqualTo(invalid.size());
@@ -165,7 +167,7 @@ public abstract class DiscoveryContract extends DeploymentContract {
         Quorate client = open("a");
         ServiceBalancer payments = client.watchService(NAME);
         Session crashed = crashable(1, 2);
-        client.registerService(NAME, endpoint(1), BRIEF);
+        registration(1, BRIEF).start(client);
 
         listed(payments, 1, 2, 1);
         assertThat(ports(payments.view())).containsExactly(1, 2);
@@ -182,8 +184,8 @@ public abstract class DiscoveryContract extends DeploymentContract {
         fixture().require(Fault.STOP_SERVICE);
         Quorate client = open("a");
         ServiceBalancer payments = client.watchService(NAME);
-        client.registerService(NAME, endpoint(1), BRIEF);
-        client.registerService(NAME, endpoint(2), BRIEF);
+        registration(1, BRIEF).start(client);
+        registration(2, BRIEF).start(client);
         listed(payments, 1, 2);
         eventually(payments::isConnected, "the list is up to date");
 
@@ -202,20 +204,21 @@ public abstract class DiscoveryContract extends DeploymentContract {
     void startWithoutBackendUsesLastGoodFile() {
         fixture().require(Fault.STOP_SERVICE);
         Path file = directory.resolve("payments.last-good");
-        BalancerOptions options = DEFAULTS.toBuilder()
-                .lastGoodFile(file)
-                .patience(Duration.ofMillis(10))
-                .build();
-        open("a").registerService(NAME, endpoint(17), BRIEF);
+        ServiceBalancer.Builder withFile =
+                ServiceBalancer.builder(NAME).lastGoodFile(file).fallbackDelay(Duration.ofMillis(10));
+        registration(17, BRIEF).start(open("a"));
         Quorate earlier = open("caller");
-        earlier.watchService(NAME, options);
+        withFile.start(earlier);
         eventually(() -> contains(file, "port=17"), "the file has the instance");
         await(earlier.closeAsync());
         fixture().stopService();
 
         Quorate caller = openLazily("caller");
-        ServiceBalancer payments = caller.watchService(NAME, options);
-        ServiceBalancer other = caller.watchService("shop/refunds", options);
+        ServiceBalancer payments = withFile.start(caller);
+        ServiceBalancer other = ServiceBalancer.builder("shop/refunds")
+                .lastGoodFile(file)
+                .fallbackDelay(Duration.ofMillis(10))
+                .start(caller);
         assertThatThrownBy(other::pick)
                 .isInstanceOf(NoInstanceException.class)
                 .hasMessageContaining("has read nothing yet");
@@ -235,8 +238,8 @@ public abstract class DiscoveryContract extends DeploymentContract {
     @Test
     void massExpiryLeavesLastGoodFile() {
         Path file = directory.resolve("payments.last-good");
-        ServiceBalancer payments = open("caller")
-                .watchService(NAME, DEFAULTS.toBuilder().lastGoodFile(file).build());
+        ServiceBalancer payments =
+                ServiceBalancer.builder(NAME).lastGoodFile(file).start(open("caller"));
         Session cutOff = crashable(1, 2, 3);
         listed(payments, 1, 2, 3);
         eventually(() -> contains(file, "port=3"), "the file has the instances");
@@ -340,7 +343,7 @@ public abstract class DiscoveryContract extends DeploymentContract {
         fixture().require(Fault.CUT);
         ServiceBalancer payments = open("caller").watchService(NAME);
         Quorate client = open("a");
-        client.registerService(NAME, endpoint(1), BRIEF);
+        registration(1, BRIEF).start(client);
         listed(payments, 1);
         ServiceSnapshot before = payments.current();
         Session session = session(client);
@@ -361,7 +364,7 @@ public abstract class DiscoveryContract extends DeploymentContract {
         fixture().require(Fault.EXPIRE, Fault.DELETE_RAW);
         ServiceBalancer payments = open("caller").watchService(NAME);
         Quorate client = open("a");
-        client.registerService(NAME, endpoint(1), BRIEF);
+        registration(1, BRIEF).start(client);
         listed(payments, 1);
         long first = payments.current().instances().get(0).registered();
 
@@ -400,13 +403,14 @@ public abstract class DiscoveryContract extends DeploymentContract {
 
         assertThat(ports(payments)).as("the last list remains").containsExactly(1);
         assertThatThrownBy(payments::pick)
-                .isInstanceOf(SessionClosedException.class)
+                .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("closed");
         assertThat(payments.callAsync(CompletableFuture::completedFuture)).isCompletedExceptionally();
         await(instances.closeAsync());
         ServiceBalancer next = client.watchService(NAME);
         await(client.closeAsync());
         assertThatThrownBy(next::pick).isInstanceOf(SessionClosedException.class);
+        assertThat(next.callAsync(CompletableFuture::completedFuture)).isCompletedExceptionally();
         assertThatThrownBy(() -> client.watchService(NAME)).isInstanceOf(SessionClosedException.class);
         assertThatThrownBy(() -> client.registerService(NAME, endpoint(1))).isInstanceOf(SessionClosedException.class);
     }
@@ -417,10 +421,10 @@ public abstract class DiscoveryContract extends DeploymentContract {
         ServiceBalancer payments = client.watchService(NAME);
         List<CompletableFuture<Void>> gone = new ArrayList<>();
         for (int i = 1; i <= 5; i++) {
-            gone.add(client.registerService(NAME, endpoint(i), NOTICEABLE).closeAsync());
+            gone.add(registration(i, NOTICEABLE).start(client).closeAsync());
         }
         gone.forEach(this::await);
-        client.registerService(NAME, endpoint(6), BRIEF);
+        registration(6, BRIEF).start(client);
 
         listed(payments, 6);
         assertThat(ports(payments.view())).containsExactly(6);

@@ -13,8 +13,10 @@ import io.quorate.SessionClosedException;
 import io.quorate.TimeoutExceededException;
 import io.quorate.TooLargeException;
 import io.quorate.Watcher;
+import io.quorate.group.GroupMember;
 import io.quorate.group.GroupSnapshot;
 import io.quorate.group.Membership;
+import io.quorate.recipe.RecipeState;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.testing.Fault;
@@ -24,6 +26,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -45,7 +48,7 @@ public abstract class GroupContract extends RecipeContract {
 
     @AfterEach
     void allWatchersSawTheSameMembersAtTheSameRevision() {
-        Map<Long, List<GroupSnapshot.Member>> atRevision = new HashMap<>();
+        Map<Long, List<GroupMember>> atRevision = new HashMap<>();
         for (List<GroupSnapshot> each : told) {
             assertThat(each)
                     .extracting(GroupSnapshot::revision)
@@ -71,22 +74,47 @@ public abstract class GroupContract extends RecipeContract {
         }
 
         GroupSnapshot now = group.current();
-        assertThat(now.members()).extracting(GroupSnapshot.Member::owner).containsExactly("c", "a", "b");
+        assertThat(now.members()).extracting(GroupMember::owner).containsExactly("c", "a", "b");
         assertThat(now.members())
                 .extracting(member -> member.data().utf8())
                 .containsExactly("c:8080", "a:8080", "b:8080");
         assertThat(now.members())
-                .extracting(GroupSnapshot.Member::session)
+                .extracting(GroupMember::session)
                 .containsExactlyElementsOf(clients().subList(1, 4).stream()
                         .map(client -> session(client).id())
                         .toList());
         for (int i = 0; i < members.size(); i++) {
-            Membership.State listed =
-                    new Membership.State.Joined(now.members().get(i).joined());
+            OptionalLong listed = OptionalLong.of(now.members().get(i).joined());
             Membership member = members.get(i);
-            eventually(() -> member.state().equals(listed), "the member knows its place");
+            eventually(() -> member.joined().equals(listed), "the member knows its revision");
         }
         assertThat(now.revision()).isGreaterThanOrEqualTo(now.members().get(2).joined());
+    }
+
+    @Test
+    void whenWrittenCompletesOnceTheDataIsStored() {
+        Quorate client = open("a");
+        Membership member = Membership.builder(NAME).start(client);
+
+        member.update(Bytes.utf8("ready"));
+        await(member.whenWritten());
+
+        GroupSnapshot first = await(client.watchGroup(NAME).awaitAsync(any -> true));
+        assertThat(first.members()).extracting(GroupMember::data).containsExactly(Bytes.utf8("ready"));
+    }
+
+    @Test
+    void whenWrittenFailsIfTheMembershipClosesFirst() {
+        fixture().require(Fault.STOP_SERVICE);
+        fixture().stopService();
+        Membership member = Membership.builder(NAME).start(openLazily("a"));
+        CompletableFuture<Void> written = member.whenWritten();
+
+        await(member.closeAsync());
+        fixture().startService();
+
+        assertThatThrownBy(() -> await(written)).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> await(member.whenWritten())).isInstanceOf(IllegalStateException.class);
     }
 
     @Test
@@ -98,7 +126,7 @@ public abstract class GroupContract extends RecipeContract {
         await(a.closeAsync());
 
         eventually(() -> owners(group).equals(List.of("b")), "a has left");
-        assertThat(a.state()).isEqualTo(new Membership.State.Closed());
+        assertThat(a.state()).isEqualTo(RecipeState.CLOSED);
         assertThatThrownBy(() -> a.update(Bytes.EMPTY)).isInstanceOf(IllegalStateException.class);
         await(a.closeAsync());
     }
@@ -119,8 +147,8 @@ public abstract class GroupContract extends RecipeContract {
         assertThat(group.current().members())
                 .extracting(member -> member.data().utf8())
                 .containsExactlyInAnyOrder("1", "3");
-        eventually(() -> first.state() instanceof Membership.State.Joined, "the first one is a member");
-        eventually(() -> third.state() instanceof Membership.State.Joined, "the third one is a member");
+        eventually(() -> first.state() == RecipeState.ACTIVE, "the first one is a member");
+        eventually(() -> third.state() == RecipeState.ACTIVE, "the third one is a member");
     }
 
     @Test
@@ -151,15 +179,15 @@ public abstract class GroupContract extends RecipeContract {
         Membership member = client.joinGroup(NAME, Bytes.EMPTY);
 
         eventually(
-                () -> member.state() instanceof Membership.State.Joining joining
-                        && joining.lastFailure()
+                () -> member.state() == RecipeState.JOINING
+                        && member.lastFailure()
                                 .filter(CommitFailedException.Reason.PARENT_IS_OWNED::isReasonOf)
                                 .isPresent(),
                 "the state has the reason");
         await(group.awaitAsync(snapshot -> snapshot.size() == 0));
         await(session(client).commit(Commit.builder().delete(QUEUE).build()));
 
-        eventually(() -> member.state() instanceof Membership.State.Joined, "it joins once that is possible");
+        eventually(() -> member.state() == RecipeState.ACTIVE, "it joins once that is possible");
         eventually(() -> size(group) == 1, "it is listed");
     }
 
@@ -208,9 +236,7 @@ public abstract class GroupContract extends RecipeContract {
         Membership member = client.joinGroup(NAME, most);
         eventually(() -> size(group) == 1, "it is listed");
         assertThatThrownBy(() -> member.update(tooMuch)).isInstanceOf(TooLargeException.class);
-        assertThat(group.current().members())
-                .extracting(GroupSnapshot.Member::data)
-                .containsExactly(most);
+        assertThat(group.current().members()).extracting(GroupMember::data).containsExactly(most);
     }
 
     // ---- faults
@@ -235,7 +261,7 @@ public abstract class GroupContract extends RecipeContract {
         if (session.state() == SessionState.CONNECTED) {
             assertThat(group.current().leftSince(before)).isEmpty();
             assertThat(group.current().joinedSince(before))
-                    .extracting(GroupSnapshot.Member::owner)
+                    .extracting(GroupMember::owner)
                     .containsExactly("b");
         }
     }
@@ -255,9 +281,7 @@ public abstract class GroupContract extends RecipeContract {
         assertThat(owners(group)).containsExactly("a", "a");
         long joined = group.current().members().get(1).joined();
         eventually(() -> size(group) == 1, "the old entry disappears by itself");
-        assertThat(group.current().members())
-                .extracting(GroupSnapshot.Member::joined)
-                .containsExactly(joined);
+        assertThat(group.current().members()).extracting(GroupMember::joined).containsExactly(joined);
         old.close();
         fixture().restore(session);
     }
@@ -321,7 +345,7 @@ public abstract class GroupContract extends RecipeContract {
 
         Membership member = client.joinGroup(NAME, Bytes.EMPTY);
 
-        eventually(() -> member.state() instanceof Membership.State.Joined, "it has joined");
+        eventually(() -> member.state() == RecipeState.ACTIVE, "it has joined");
         joined("b", group);
         assertThat(owners(group)).containsExactlyInAnyOrder("a", "b");
     }
@@ -338,7 +362,7 @@ public abstract class GroupContract extends RecipeContract {
         a.close();
 
         eventually(() -> owners(group).equals(List.of("b")), "a has left");
-        eventually(() -> b.state() instanceof Membership.State.Joined, "b is a member");
+        eventually(() -> b.state() == RecipeState.ACTIVE, "b is a member");
     }
 
     @Test
@@ -491,7 +515,7 @@ public abstract class GroupContract extends RecipeContract {
                 .isInstanceOf(BackendUnavailableException.class)
                 .hasMessageContaining("await the first state");
         assertThat(group.isConnected()).isFalse();
-        assertThat(member.state()).isInstanceOf(Membership.State.Joining.class);
+        assertThat(member.state()).isEqualTo(RecipeState.JOINING);
         fixture().startService();
 
         eventually(() -> group.isConnected() && size(group) == 1, "the group is known, and has its member");
@@ -508,7 +532,7 @@ public abstract class GroupContract extends RecipeContract {
         await(client.closeAsync());
 
         eventually(() -> size(others) == 0, "it has left");
-        assertThat(member.state()).isEqualTo(new Membership.State.Closed());
+        assertThat(member.state()).isEqualTo(RecipeState.CLOSED);
         assertThat(group.isConnected()).isFalse();
         assertThatThrownBy(() -> client.joinGroup(NAME, Bytes.EMPTY)).isInstanceOf(SessionClosedException.class);
         assertThatThrownBy(() -> client.watchGroup(NAME)).isInstanceOf(SessionClosedException.class);
@@ -547,9 +571,7 @@ public abstract class GroupContract extends RecipeContract {
     /** Returns the owner names of the members; none before the first state has arrived. */
     private static List<String> owners(Watcher<GroupSnapshot> group) {
         try {
-            return group.current().members().stream()
-                    .map(GroupSnapshot.Member::owner)
-                    .toList();
+            return group.current().members().stream().map(GroupMember::owner).toList();
         } catch (BackendUnavailableException e) {
             return List.of();
         }

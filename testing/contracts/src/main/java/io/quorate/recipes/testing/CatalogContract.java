@@ -17,7 +17,7 @@ import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigPublisher.Status.Instance;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.discovery.Endpoint;
-import io.quorate.discovery.RegistrationOptions;
+import io.quorate.discovery.ServiceRegistration;
 import io.quorate.group.GroupSnapshot;
 import io.quorate.group.Membership;
 import io.quorate.job.JobOptions;
@@ -76,10 +76,9 @@ public abstract class CatalogContract extends RecipeContract {
                         CatalogContract::serve,
                         ShardOptions.builder().build())
                 .start();
-        client.registerService(
-                "shop/service",
-                new Endpoint("localhost", 1),
-                RegistrationOptions.builder().drainTime(Duration.ZERO).build());
+        ServiceRegistration.builder("shop/service", new Endpoint("localhost", 1))
+                .drainTime(Duration.ZERO)
+                .start(client);
         CompletableFuture<Arrival> arrival = client.barrier("shop/barrier", 2).enterAsync(LONG);
         await(client.taskQueue("shop/task_queue").putAsync(Bytes.EMPTY));
         await(client.latch("shop/latch", 2).countDownAsync("part"));

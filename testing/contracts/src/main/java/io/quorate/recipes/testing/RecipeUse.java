@@ -10,7 +10,6 @@ import io.quorate.config.ConfigOptions;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
 import io.quorate.discovery.Endpoint;
-import io.quorate.discovery.RegistrationOptions;
 import io.quorate.discovery.ServiceBalancer;
 import io.quorate.discovery.ServiceRegistration;
 import io.quorate.group.Membership;
@@ -279,10 +278,9 @@ record RecipeUse(String label, Promise promise, Rival rival, Call call) {
     }
 
     private static CompletableFuture<?> discover(Quorate client, String name) {
-        ServiceRegistration registration = client.registerService(
-                name,
-                new Endpoint("localhost", 80),
-                RegistrationOptions.builder().drainTime(Duration.ZERO).build());
+        ServiceRegistration registration = ServiceRegistration.builder(name, new Endpoint("localhost", 80))
+                .drainTime(Duration.ZERO)
+                .start(client);
         ServiceBalancer balancer = client.watchService(name);
         return closing(await(balancer, service -> !service.instances().isEmpty()), registration::closeAsync);
     }

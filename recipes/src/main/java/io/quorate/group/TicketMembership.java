@@ -1,0 +1,87 @@
+package io.quorate.group;
+
+import io.quorate.Bytes;
+import io.quorate.Key;
+import io.quorate.recipe.PersistentTicket;
+import io.quorate.recipe.Recipe;
+import io.quorate.recipe.RecipeHost;
+import io.quorate.recipe.RecipeState;
+import io.quorate.spi.Ticket;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+
+/** A membership that is a ticket in the queue of the group. */
+final class TicketMembership extends Recipe implements Membership {
+
+    private static final String LABEL = "m";
+
+    private final PersistentTicket ticket;
+
+    private TicketMembership(RecipeHost host, Key root, String name, Bytes data) {
+        super(host, "membership in " + (root.equals(ROOT) ? "group" : root), name);
+        Key queue = context().key(root, name);
+        this.ticket = new PersistentTicket(context(), serialExecutor(), toString(), queue, LABEL, note(data), () -> {});
+    }
+
+    static Membership start(RecipeHost host, Key root, String name, Bytes data) {
+        TicketMembership membership = new TicketMembership(host, root, name, data);
+        membership.begin();
+        return membership;
+    }
+
+    @Override
+    protected void onStart() {
+        ticket.join();
+    }
+
+    @Override
+    protected CompletableFuture<?> onClose() {
+        return ticket.close();
+    }
+
+    @Override
+    protected RecipeState runningState() {
+        return ticket.ticket() == null ? RecipeState.JOINING : RecipeState.ACTIVE;
+    }
+
+    @Override
+    public Optional<Throwable> lastFailure() {
+        return ticket.lastFailure().map(Throwable.class::cast);
+    }
+
+    @Override
+    public OptionalLong joined() {
+        Ticket current = ticket.ticket();
+        return current == null || isClosed() ? OptionalLong.empty() : OptionalLong.of(current.revision());
+    }
+
+    @Override
+    public void update(Bytes data) {
+        Bytes note = note(MemberNote.checkData(name(), data));
+        ensureOpen();
+        serialExecutor().execute(() -> ticket.update(note));
+    }
+
+    @Override
+    public CompletableFuture<Void> whenWritten() {
+        CompletableFuture<Void> result = new CompletableFuture<>();
+        serialExecutor().execute(() -> {
+            var unused = ticket.whenWritten().whenComplete((done, cancelled) -> completeUnlessClosed(result));
+        });
+        return result;
+    }
+
+    private void completeUnlessClosed(CompletableFuture<Void> result) {
+        try {
+            ensureOpen();
+            result.complete(null);
+        } catch (RuntimeException closed) {
+            result.completeExceptionally(closed);
+        }
+    }
+
+    private Bytes note(Bytes data) {
+        return MemberNote.of(Bytes.utf8(context().ownerName()), data);
+    }
+}
