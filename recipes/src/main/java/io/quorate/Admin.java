@@ -1,5 +1,4 @@
 package io.quorate;
-
 import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
@@ -30,7 +29,9 @@ import io.quorate.shard.ShardMap;
 import io.quorate.shard.ShardMapProjection;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.OpenSession;
-import io.quorate.value.SharedValues;
+import io.quorate.value.AtomicValue;
+import io.quorate.value.DistributedAtomicLong;
+import io.quorate.value.IdGenerator;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
@@ -160,9 +161,9 @@ public final class Admin {
             case TASK_QUEUE -> List.of(QueueKeys.TASKS);
             case LATCH -> List.of(QueueKeys.LATCHES);
             case BARRIER -> List.of(QueueKeys.BARRIERS);
-            case ATOMIC_LONG -> List.of(SharedValues.LONGS);
-            case ATOMIC_VALUE -> List.of(SharedValues.VALUES);
-            case ID_GENERATOR -> List.of(SharedValues.IDS);
+            case ATOMIC_LONG -> List.of(DistributedAtomicLong.ROOT);
+            case ATOMIC_VALUE -> List.of(AtomicValue.ROOT);
+            case ID_GENERATOR -> List.of(IdGenerator.ROOT);
             case CONFIG -> List.of(ConfigKeys.CONFIGURATIONS);
             case CIRCUIT_BREAKER -> List.of(Breakers.ROOT);
         };

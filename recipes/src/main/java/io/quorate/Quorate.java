@@ -67,7 +67,6 @@ import io.quorate.spi.SessionOptions;
 import io.quorate.value.AtomicValue;
 import io.quorate.value.DistributedAtomicLong;
 import io.quorate.value.IdGenerator;
-import io.quorate.value.SharedValues;
 import io.quorate.value.ValueCodec;
 import java.time.Duration;
 import java.util.Collection;
@@ -98,7 +97,6 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     private final RecipeContext context;
     private final Admin admin;
     private final Breakers breakers;
-    private final SharedValues values;
     private final TaskQueues taskQueues;
     private final ShardLoads shardLoads = new ShardLoads();
     private final AtomicInteger watchers = new AtomicInteger();
@@ -108,7 +106,6 @@ public final class Quorate implements RecipeHost, AutoCloseable {
         this.context = lifecycle.context();
         this.admin = new Admin(context, lifecycle.adminRequests());
         this.breakers = new Breakers(context);
-        this.values = new SharedValues(context);
         this.taskQueues = new TaskQueues(context);
     }
 
@@ -457,7 +454,7 @@ public final class Quorate implements RecipeHost, AutoCloseable {
      * first.
      */
     public DistributedAtomicLong atomicLong(String name) {
-        return values.atomicLong(name);
+        return DistributedAtomicLong.of(this, name);
     }
 
     /**
@@ -466,27 +463,15 @@ public final class Quorate implements RecipeHost, AutoCloseable {
      * @param initial the value until a client changes it, and again after its entry was deleted
      */
     public <T> AtomicValue<T> atomicValue(String name, ValueCodec<T> codec, T initial) {
-        return values.atomicValue(name, codec, initial);
+        return AtomicValue.of(this, name, codec, initial);
     }
 
     /**
      * Returns a generator of ids that are unique among all clients that use the same name on the same backend and
-     * namespace.
+     * namespace. After a move to another backend, use {@link IdGenerator#of} with a floor.
      */
     public IdGenerator idGenerator(String name) {
-        return values.idGenerator(name, 0);
-    }
-
-    /**
-     * Returns a generator whose ids are all above a floor. You need it after a move to another backend, or after the
-     * restore of a backup: revisions begin again there, and ids with them. The backend keeps the highest floor, which
-     * then holds for all clients.
-     *
-     * @param floor the highest id that was ever returned before the move, or any higher number; 0 to 2<sup>62</sup> - 1
-     * @throws IllegalArgumentException if the floor is out of its range
-     */
-    public IdGenerator idGenerator(String name, long floor) {
-        return values.idGenerator(name, floor);
+        return IdGenerator.of(this, name, 0);
     }
 
     /**

@@ -254,6 +254,18 @@ public interface RecipeContext extends RecipeHost {
     boolean isClosed();
 
     /**
+     * Refuses to use a passive recipe on a closed client. Unlike {@link #ensureOpen()}, this method still succeeds
+     * while the client is closing, so that a task can finish within its close timeout.
+     *
+     * @throws SessionClosedException if the client {@linkplain #isClosed() is closed}
+     */
+    default void ensureNotClosed() {
+        if (isClosed()) {
+            ensureOpen();
+        }
+    }
+
+    /**
      * Registers an action for the first step of closing the client, while its session is still open. If that step has
      * begun, the action runs at once. {@link Recipe} does this for its subclasses.
      *

@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Each round begins with the number that the last commit has left, or reads it first, and commits the sum on
  * condition that the number has not changed since. An addition whose commit certainly did not happen takes part in the
  * next round. One whose commit may have happened does not, because it could count twice.
+ *
+ * <p>This class does not use {@link RecipeContext#update}, which reads before each commit. Without contention, an
+ * addition takes one round trip here.
  */
 final class Additions {
 
@@ -67,7 +70,7 @@ final class Additions {
     private boolean needsLatest;
 
     /**
-     * Creates it.
+     * Creates an adder for the number at a key.
      *
      * @param what the number, in words
      * @param state decodes an entry
@@ -182,7 +185,7 @@ final class Additions {
             return send(session, commit, batch).handle((result, failure) -> ended(batch, total, result, failure));
         }
         if (isLatest) {
-            batch.forEach(this::tell);
+            batch.forEach(this::complete);
         } else {
             // Only the latest number can say that an addition overflows.
             readsFirst = true;
@@ -199,7 +202,7 @@ final class Additions {
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
-        // Once nobody waits for it, a commit that is not under way yet must not happen any more.
+        // Once no caller waits for it, a commit that is not under way yet must not happen any more.
         CompletableFuture.allOf(batch.stream().map(addition -> addition.result).toArray(CompletableFuture<?>[]::new))
                 .whenComplete((done, failure) -> sent.cancel(false));
         return sent;
@@ -209,7 +212,7 @@ final class Additions {
             List<Addition> batch, long total, @Nullable CommitResult result, @Nullable Throwable failure) {
         if (result != null) {
             last = new Known(total, result.revision());
-            batch.forEach(this::tell);
+            batch.forEach(this::complete);
             return null;
         }
         readsFirst = true;
@@ -222,7 +225,7 @@ final class Additions {
         return null;
     }
 
-    private void tell(Addition addition) {
+    private void complete(Addition addition) {
         if (addition.overflows) {
             addition.result.completeExceptionally(new ArithmeticException(
                     printable("adding " + addition.delta + " to " + what + " would exceed the range of a long")));

@@ -1,11 +1,13 @@
 package io.quorate.value;
 
 import io.quorate.BackendUnavailableException;
+import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.SessionClosedException;
 import io.quorate.TimeoutExceededException;
 import io.quorate.TooLargeException;
 import io.quorate.Watcher;
+import io.quorate.recipe.RecipeHost;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
@@ -19,6 +21,19 @@ import java.util.function.UnaryOperator;
  */
 public interface AtomicValue<T> {
 
+    /** The key above all atomic values. */
+    Key ROOT = Key.of("/atomic-values");
+
+    /**
+     * Returns the value of the given name, which all clients on the same backend and namespace share.
+     *
+     * @param initial the value until a client changes it, and again after its entry was deleted
+     * @throws SessionClosedException if the client is closed
+     */
+    static <T> AtomicValue<T> of(RecipeHost host, String name, ValueCodec<T> codec, T initial) {
+        return SharedValues.of(host).atomicValue(name, codec, initial);
+    }
+
     /** Returns the name. */
     String name();
 
@@ -28,18 +43,32 @@ public interface AtomicValue<T> {
      *
      * @throws TimeoutExceededException if the backend did not answer in time
      * @throws BackendUnavailableException if the backend cannot be reached
+     * @throws IllegalStateException if the codec cannot decode what another program or release has stored
      * @throws InterruptedException if the thread is interrupted while it waits
      */
-    Versioned<T> get() throws InterruptedException;
+    T get() throws InterruptedException;
 
     /** Reads the latest value without blocking. The future completes on the callback executor. */
-    CompletableFuture<Versioned<T>> getAsync();
+    CompletableFuture<T> getAsync();
+
+    /**
+     * Reads the latest value with its revision, for {@link #compareAndSet}. Unlike {@link #get}, this method succeeds
+     * for a value that the codec cannot decode, so that you can replace it.
+     *
+     * @throws TimeoutExceededException if the backend did not answer in time
+     * @throws BackendUnavailableException if the backend cannot be reached
+     * @throws InterruptedException if the thread is interrupted while it waits
+     */
+    Versioned<T> getVersioned() throws InterruptedException;
+
+    /** Reads the latest value with its revision, without blocking. The future completes on the callback executor. */
+    CompletableFuture<Versioned<T>> getVersionedAsync();
 
     /**
      * Replaces the value if it has not changed since it was read. Revisions are compared: a value that was changed and
      * changed back, or deleted and created again, is another one.
      *
-     * @param expected what {@link #get} or a watcher of this value has returned
+     * @param expected a result of {@link #getVersioned}, or a state of a watcher of this value
      * @return false if the value has changed, and nothing was replaced
      * @throws TooLargeException if the encoded value exceeds the limit of the backend
      * @throws OutcomeUnknownException if the value may have been replaced, or may not; read it to find out
@@ -49,14 +78,14 @@ public interface AtomicValue<T> {
     boolean compareAndSet(Versioned<T> expected, T value) throws InterruptedException;
 
     /**
-     * Does the same without blocking. The future completes on the callback executor. To cancel it does not call the
-     * change back.
+     * Runs {@link #compareAndSet} without blocking. The future completes on the callback executor. Cancelling it does
+     * not undo the change.
      */
     CompletableFuture<Boolean> compareAndSetAsync(Versioned<T> expected, T value);
 
     /**
-     * Replaces the value by what a function makes of it, and returns the new value. If another client changes the value
-     * in between, the function is called again with that client's value.
+     * Replaces the value by the result of a function, and returns the new value. If another client changes the value in
+     * between, the function is called again with that client's value.
      *
      * @param update called by this thread, perhaps several times, so it must have no side effects. If it throws, this
      *     method throws the same, and nothing is replaced
@@ -68,8 +97,8 @@ public interface AtomicValue<T> {
     T updateAndGet(UnaryOperator<T> update) throws InterruptedException;
 
     /**
-     * Does the same without blocking. The callback executor calls the function and completes the future. To cancel it
-     * does not call the change back.
+     * Runs {@link #updateAndGet} without blocking. The callback executor calls the function and completes the future.
+     * Cancelling it stops further attempts, but does not undo a change.
      */
     CompletableFuture<T> updateAndGetAsync(UnaryOperator<T> update);
 

@@ -1,8 +1,11 @@
 package io.quorate.value;
 
 import io.quorate.BackendUnavailableException;
+import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
+import io.quorate.SessionClosedException;
 import io.quorate.TimeoutExceededException;
+import io.quorate.recipe.RecipeHost;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -12,6 +15,18 @@ import java.util.concurrent.CompletableFuture;
  * client are merged into the next commit, so that many threads can add at the same time.
  */
 public interface DistributedAtomicLong extends AtomicValue<Long> {
+
+    /** The key above all numbers. */
+    Key ROOT = Key.of("/atomic-longs");
+
+    /**
+     * Returns the number of the given name, which all clients on the same backend and namespace share.
+     *
+     * @throws SessionClosedException if the client is closed
+     */
+    static DistributedAtomicLong of(RecipeHost host, String name) {
+        return SharedValues.of(host).atomicLong(name);
+    }
 
     /**
      * Adds to the number, and returns the sum. Each addition has a sum of its own, as if all had been made one after
@@ -29,8 +44,8 @@ public interface DistributedAtomicLong extends AtomicValue<Long> {
     long addAndGet(long delta) throws InterruptedException;
 
     /**
-     * Does the same without blocking. The future completes on the callback executor. To cancel it, or to let it time
-     * out, withdraws the addition unless it was sent already.
+     * Adds without blocking. The future completes on the callback executor. Cancelling it, or letting it time out,
+     * withdraws the addition unless it was sent already.
      */
     CompletableFuture<Long> addAndGetAsync(long delta);
 }

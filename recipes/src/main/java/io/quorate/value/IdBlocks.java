@@ -56,7 +56,7 @@ final class IdBlocks {
     }
 
     /**
-     * Creates it.
+     * Creates the source of blocks for one generator.
      *
      * @param key the entry of the generator
      * @param copy the entry with the copy of the offset

@@ -1,7 +1,9 @@
 package io.quorate.value;
 
 import io.quorate.BackendUnavailableException;
+import io.quorate.Key;
 import io.quorate.SessionClosedException;
+import io.quorate.recipe.RecipeHost;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -15,6 +17,22 @@ public interface IdGenerator {
 
     /** How many ids one commit reserves. */
     int BLOCK_SIZE = 1024;
+
+    /** The key above all generators. */
+    Key ROOT = Key.of("/ids");
+
+    /**
+     * Returns a generator whose ids are all above a floor. You need a floor after a move to another backend, or after
+     * the restore of a backup: revisions begin again there, and ids with them. The backend keeps the highest floor,
+     * which then holds for all clients.
+     *
+     * @param floor the highest id that was ever returned before the move, or any higher number; 0 to 2<sup>62</sup> - 1
+     * @throws IllegalArgumentException if the floor is out of its range
+     * @throws SessionClosedException if the client is closed
+     */
+    static IdGenerator of(RecipeHost host, String name, long floor) {
+        return SharedValues.of(host).idGenerator(name, floor);
+    }
 
     /** Returns the name. */
     String name();

@@ -54,7 +54,7 @@ final class ReservedIds implements IdGenerator {
     @Override
     public long next() throws InterruptedException {
         context.ensureNotInEventLoop();
-        context.ensureOpen();
+        context.ensureNotClosed();
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
@@ -63,11 +63,7 @@ final class ReservedIds implements IdGenerator {
             return id;
         }
         try {
-            return context.await(
-                    context.operationTimeout(),
-                    this::request,
-                    () -> new TimeoutExceededException(
-                            "the next id of " + what, context.operationTimeout(), "the backend did not answer"));
+            return context.await("the next id of " + what, this::request);
         } catch (TimeoutExceededException e) {
             throw new BackendUnavailableException(
                     what + " has no reserved id left, and the backend granted no more within "
@@ -83,9 +79,9 @@ final class ReservedIds implements IdGenerator {
         if (id.isDone()) {
             return id;
         }
-        CompletableFuture<Long> handedOver = context.onCallbackExecutor(id);
-        handedOver.whenComplete((value, failure) -> id.cancel(false));
-        return handedOver;
+        CompletableFuture<Long> result = context.onCallbackExecutor(id);
+        result.whenComplete((value, failure) -> id.cancel(false));
+        return result;
     }
 
     private CompletableFuture<Long> request() {

@@ -26,11 +26,7 @@ final class StoredLong extends StoredValue<Long> implements DistributedAtomicLon
         context.ensureNotInEventLoop();
         Additions.Addition addition = new Additions.Addition(delta);
         try {
-            return context.await(
-                    context.operationTimeout(),
-                    () -> additions.add(addition),
-                    () -> new TimeoutExceededException(
-                            "adding to " + this, context.operationTimeout(), "the backend did not answer"));
+            return context.await("adding to " + this, () -> additions.add(addition));
         } catch (TimeoutExceededException e) {
             if (additions.mayCount(addition)) {
                 throw new OutcomeUnknownException(
@@ -44,9 +40,6 @@ final class StoredLong extends StoredValue<Long> implements DistributedAtomicLon
 
     @Override
     public CompletableFuture<Long> addAndGetAsync(long delta) {
-        CompletableFuture<Long> result = additions.add(new Additions.Addition(delta));
-        CompletableFuture<Long> handedOver = context.onCallbackExecutor(result);
-        handedOver.whenComplete((sum, failure) -> result.cancel(false));
-        return handedOver;
+        return cancellable(additions.add(new Additions.Addition(delta)));
     }
 }

@@ -14,6 +14,7 @@ import io.quorate.TimeoutExceededException;
 import io.quorate.Watcher;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.Update;
 import io.quorate.spi.Read;
 import java.time.Duration;
 import java.util.Optional;
@@ -34,7 +35,7 @@ class StoredValue<T> implements AtomicValue<T> {
     private final T initial;
 
     /**
-     * Creates it.
+     * Creates a value that is stored at a key.
      *
      * @param kind the kind of value, in words
      * @param initial the value while there is no entry
@@ -61,12 +62,24 @@ class StoredValue<T> implements AtomicValue<T> {
     }
 
     @Override
-    public Versioned<T> get() throws InterruptedException {
+    public T get() throws InterruptedException {
+        return getVersioned().value();
+    }
+
+    @Override
+    public CompletableFuture<T> getAsync() {
+        // The codec is the user's code, so it must not run on the event loop.
+        return context.onCallbackExecutor(
+                reading(Read.LATEST).thenApplyAsync(entry -> state(entry).value(), context.callbackExecutor()));
+    }
+
+    @Override
+    public Versioned<T> getVersioned() throws InterruptedException {
         return state(context.await("reading " + what, () -> reading(Read.LATEST)));
     }
 
     @Override
-    public CompletableFuture<Versioned<T>> getAsync() {
+    public CompletableFuture<Versioned<T>> getVersionedAsync() {
         return context.onCallbackExecutor(reading(Read.LATEST).thenApply(this::state));
     }
 
@@ -84,11 +97,11 @@ class StoredValue<T> implements AtomicValue<T> {
         return replace(expected, value, context.operationTimeout());
     }
 
-    private boolean replace(Versioned<T> expected, T value, Duration limit) throws InterruptedException {
+    private boolean replace(Versioned<T> expected, T value, Duration timeout) throws InterruptedException {
         context.ensureNotInEventLoop();
         Commit commit = change(expected, value);
         try {
-            context.awaitChange("setting " + what, READ_FIRST, limit, () -> committing(commit));
+            context.awaitChange("setting " + what, READ_FIRST, timeout, () -> committing(commit));
             return true;
         } catch (CommitFailedException e) {
             if (Failures.isOutdated(e)) {
@@ -99,8 +112,12 @@ class StoredValue<T> implements AtomicValue<T> {
     }
 
     private Commit change(Versioned<T> expected, T value) {
+        return replacing(key, expected.revision(), encode(value));
+    }
+
+    private Bytes encode(T value) {
         requireNonNull(value, "the new value must not be null");
-        return replacing(key, expected.revision(), requireNonNull(codec.encode(value), "the codec returned null"));
+        return requireNonNull(codec.encode(value), "the codec returned null");
     }
 
     private CompletableFuture<CommitResult> committing(Commit commit) {
@@ -109,15 +126,13 @@ class StoredValue<T> implements AtomicValue<T> {
 
     @Override
     public CompletableFuture<Boolean> compareAndSetAsync(Versioned<T> expected, T value) {
-        return context.onCallbackExecutor(replacing(expected, value));
-    }
-
-    private CompletableFuture<Boolean> replacing(Versioned<T> expected, T value) {
-        return committing(change(expected, value))
+        return context.onCallbackExecutor(committing(change(expected, value))
                 .thenApply(done -> true)
-                .exceptionallyCompose(Failures.ifOutdated(() -> CompletableFuture.completedFuture(false)));
+                .exceptionallyCompose(Failures.ifOutdated(() -> CompletableFuture.completedFuture(false))));
     }
 
+    // Not RecipeContext.update: the function runs on the caller's thread, and a timeout must say whether a commit was
+    // under way.
     @Override
     public T updateAndGet(UnaryOperator<T> update) throws InterruptedException {
         requireNonNull(update, "update");
@@ -129,7 +144,7 @@ class StoredValue<T> implements AtomicValue<T> {
                     () -> reading(Read.SYNCED),
                     () -> new TimeoutExceededException(
                             "updating " + what,
-                            left(begun),
+                            context.operationTimeout(),
                             "the backend did not answer, or other clients were faster each time")));
             T after = update.apply(before.value());
             Duration left = left(begun);
@@ -150,25 +165,21 @@ class StoredValue<T> implements AtomicValue<T> {
     @Override
     public CompletableFuture<T> updateAndGetAsync(UnaryOperator<T> update) {
         requireNonNull(update, "update");
-        return context.onCallbackExecutor(updating(update));
+        return cancellable(context.update(key, context.callbackExecutor(), entry -> {
+            T after = update.apply(state(entry).value());
+            return Update.put(encode(after), after);
+        }));
     }
 
-    private CompletableFuture<T> updating(UnaryOperator<T> update) {
-        return reading(Read.SYNCED)
-                .thenComposeAsync(
-                        entry -> {
-                            Versioned<T> before = state(entry);
-                            T after = update.apply(before.value());
-                            return replacing(before, after)
-                                    .thenCompose(
-                                            done -> done ? CompletableFuture.completedFuture(after) : updating(update));
-                        },
-                        context.callbackExecutor());
+    /** Returns a future for the user that completes on the callback executor and passes a cancellation on. */
+    final <R> CompletableFuture<R> cancellable(CompletableFuture<R> operation) {
+        CompletableFuture<R> result = context.onCallbackExecutor(operation);
+        var unused = result.whenComplete((value, failure) -> operation.cancel(false));
+        return result;
     }
 
     @Override
     public Watcher<Versioned<T>> watch() {
-        context.ensureOpen();
         return context.watch("value", name, key, new ValueProjection<>(key, this::state));
     }
 

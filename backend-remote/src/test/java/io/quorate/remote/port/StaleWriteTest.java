@@ -162,13 +162,13 @@ final class StaleWriteTest {
         Session writer = session(readerKind == Kind.IN_PROCESS ? Kind.NAMESPACE_IN_URI : Kind.IN_PROCESS);
         Key key = Key.of("/atomic-values/colour");
         commit(writer, Commit.builder().create(key, SAME));
-        Versioned<String> read = value.get();
+        Versioned<String> read = value.getVersioned();
         commit(writer, Commit.builder().delete(key));
         commit(writer, Commit.builder().create(key, SAME));
 
         assertThat(read.value()).isEqualTo("same");
         assertThat(value.compareAndSet(read, "red")).isFalse();
-        assertThat(value.compareAndSet(value.get(), "red")).isTrue();
+        assertThat(value.compareAndSet(value.getVersioned(), "red")).isTrue();
     }
 
     /**

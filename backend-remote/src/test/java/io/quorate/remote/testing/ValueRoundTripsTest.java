@@ -82,7 +82,7 @@ class ValueRoundTripsTest {
                 "1 + 1 with a lost reply: Quorate %d, Curator %d and succeeded=%s%n",
                 sum, curatorSum.postValue(), curatorSum.succeeded());
         assertThat(sum).isEqualTo(2);
-        assertThat(ours.get().value()).isEqualTo(2);
+        assertThat(ours.get()).isEqualTo(2);
         assertThat(curatorSum.succeeded()).isTrue();
         assertThat(theirs.get().postValue())
                 .as("Curator counts the addition twice")
@@ -91,7 +91,7 @@ class ValueRoundTripsTest {
 
     @Test
     void counterSurvivesVersionOverflow() throws Exception {
-        Versioned<Long> old = ours.get();
+        Versioned<Long> old = ours.getVersioned();
         servers.setVersion("/atomic-longs/stock", Integer.MAX_VALUE - 1);
         DistributedAtomicLong number = client(servers.connectString()).atomicLong("stock");
 

@@ -43,13 +43,13 @@ final class Reservation {
 
     /** Reserves the lock for a new task. Returns false if it is reserved already, or if the lease is lost. */
     boolean begin(Duration atLeast) throws InterruptedException {
-        Versioned<Instant> known = end.get();
+        Versioned<Instant> known = end.getVersioned();
         return !known.value().isAfter(start) && replace(known, atLeast);
     }
 
     /** Replaces the reservation of this lease. Returns false if the lease is lost. */
     boolean renew(Duration atLeast) throws InterruptedException {
-        return replace(end.get(), atLeast);
+        return replace(end.getVersioned(), atLeast);
     }
 
     /** If the lease is held after the reservation was read, no later holder has changed what was read. */

@@ -1,4 +1,6 @@
 package io.quorate.client;
+import io.quorate.value.IdGenerator;
+import io.quorate.value.DistributedAtomicLong;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,7 +11,6 @@ import io.quorate.Quorate;
 import io.quorate.spi.testing.BackendFixture;
 import io.quorate.spi.testing.ModelFixture;
 import io.quorate.testing.RecipeContract;
-import io.quorate.value.SharedValues;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +46,7 @@ final class CatalogScanTest extends RecipeContract {
 
     private Catalog scan(Quorate client, int limit) {
         Map<Kind, List<Key>> roots =
-                Map.of(Kind.ATOMIC_LONG, List.of(SharedValues.LONGS), Kind.ID_GENERATOR, List.of(SharedValues.IDS));
+                Map.of(Kind.ATOMIC_LONG, List.of(DistributedAtomicLong.ROOT), Kind.ID_GENERATOR, List.of(IdGenerator.ROOT));
         return await(new CatalogScan<>(session(client), roots, limit).run(Catalog::new));
     }
 }

@@ -321,7 +321,8 @@ enum RecipeBug {
             "cause instanceof SessionExpiredException",
             "cause.outcome() != QuorateException.Outcome.DID_NOT_HAPPEN"),
     /** An addition whose commit has failed is confirmed. */
-    FAILED_ADDITION_IS_CONFIRMED(Source.ADDITIONS, "putBack(batch); } else {", "batch.forEach(this::tell); } else {"),
+    FAILED_ADDITION_IS_CONFIRMED(
+            Source.ADDITIONS, "putBack(batch); } else {", "batch.forEach(this::complete); } else {"),
     /** Additions that arrive during a commit are lost. */
     WAITING_ADDITIONS_ARE_FORGOTTEN(Source.ADDITIONS, "if (!isOver) { beginRound(); }", ""),
     /** Clients add different offsets to the revisions. */

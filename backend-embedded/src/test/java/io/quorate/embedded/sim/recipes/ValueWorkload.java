@@ -67,7 +67,7 @@ final class ValueWorkload implements Workload {
             this.number = client.quorate().atomicLong(NAME);
             // Some clients have no floor, and a later release may have a higher one.
             long floor = (long) client.random().below(3) * (1 + client.release()) * 8 * IdGenerator.BLOCK_SIZE;
-            this.generator = client.quorate().idGenerator(NAME, floor);
+            this.generator = IdGenerator.of(client.quorate(), NAME, floor);
         }
 
         private void act() {
@@ -88,7 +88,7 @@ final class ValueWorkload implements Workload {
 
         /** Repeats a call until the backend serves it. */
         private void finish() {
-            var unused = number.getAsync()
+            var unused = number.getVersionedAsync()
                     .thenCompose(read -> generator.nextAsync())
                     .whenComplete((id, failure) -> {
                         servedAfterFaults = failure == null;

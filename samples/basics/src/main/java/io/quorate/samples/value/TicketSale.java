@@ -53,7 +53,7 @@ public final class TicketSale {
 
     private static void setPrice(Quorate quorate, BigDecimal next) throws InterruptedException {
         AtomicValue<BigDecimal> price = quorate.atomicValue("concert/price", PRICE, new BigDecimal("20.00"));
-        AtomicValue.Versioned<BigDecimal> seen = price.get();
+        AtomicValue.Versioned<BigDecimal> seen = price.getVersioned();
         if (price.compareAndSet(seen, next)) {
             System.out.println("The price is " + next + " from now on");
         } else {

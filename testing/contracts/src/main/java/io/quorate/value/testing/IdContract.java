@@ -131,7 +131,7 @@ public abstract class IdContract extends RecipeContract {
         IdGenerator early = open("early").idGenerator(NAME);
         take(10, early);
 
-        IdGenerator moved = open("moved").idGenerator(NAME, floor);
+        IdGenerator moved = IdGenerator.of(open("moved"), NAME, floor);
         take(MANY, moved);
         assertThat(all).filteredOn(id -> id > floor).hasSize(MANY);
 
@@ -141,7 +141,7 @@ public abstract class IdContract extends RecipeContract {
         take(4 * MANY, moved);
         assertThat(take(1, open("late").idGenerator(NAME))).isGreaterThan(floor);
         for (long invalid : new long[] {-1, Long.MAX_VALUE}) {
-            assertThatThrownBy(() -> clients().get(0).idGenerator(NAME, invalid))
+            assertThatThrownBy(() -> IdGenerator.of(clients().get(0), NAME, invalid))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("must be 0 to");
         }
@@ -152,7 +152,7 @@ public abstract class IdContract extends RecipeContract {
         fixture().require(Fault.DELETE_RAW);
         long floor = 1_000_000_000_000_000L;
         Quorate moved = open("moved");
-        long last = take(1, moved.idGenerator(NAME, floor));
+        long last = take(1, IdGenerator.of(moved, NAME, floor));
         await(moved.closeAsync());
 
         for (Key deleted : List.of(ENTRY, COPY, Key.of("/ids"))) {
@@ -170,7 +170,7 @@ public abstract class IdContract extends RecipeContract {
     void runningClientRestoresTheCopyOfTheFloor() {
         fixture().require(Fault.DELETE_RAW);
         Quorate moved = open("moved");
-        IdGenerator generator = moved.idGenerator(NAME, 1_000_000_000_000_000L);
+        IdGenerator generator = IdGenerator.of(moved, NAME, 1_000_000_000_000_000L);
         take(1, generator);
 
         fixture().deleteRaw(COPY);
@@ -202,9 +202,9 @@ public abstract class IdContract extends RecipeContract {
 
     @Test
     void lowerFloorOfARollbackChangesNothing() {
-        long last = take(1, open("new").idGenerator(NAME, 1_000_000_000_000_000L));
+        long last = take(1, IdGenerator.of(open("new"), NAME, 1_000_000_000_000_000L));
 
-        assertThat(take(1, open("old").idGenerator(NAME, 5_000))).isGreaterThan(last);
+        assertThat(take(1, IdGenerator.of(open("old"), NAME, 5_000))).isGreaterThan(last);
     }
 
     @Test

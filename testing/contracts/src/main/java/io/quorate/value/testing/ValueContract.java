@@ -240,11 +240,12 @@ public abstract class ValueContract extends RecipeContract {
         await(session(client)
                 .commit(Commit.builder().create(NUMBER, Bytes.utf8("many")).build()));
 
-        Versioned<Long> foreign = await(number.getAsync());
+        Versioned<Long> foreign = await(number.getVersionedAsync());
         assertThatThrownBy(foreign::value)
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining(NUMBER.toString())
                 .hasMessageContaining("compareAndSet");
+        assertThatThrownBy(() -> await(number.getAsync())).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> await(number.addAndGetAsync(1))).isInstanceOf(IllegalStateException.class);
         assertThat(await(number.compareAndSetAsync(foreign, 7L))).isTrue();
         assertThat(await(number.addAndGetAsync(1))).isEqualTo(8);
@@ -257,24 +258,24 @@ public abstract class ValueContract extends RecipeContract {
         Quorate client = open("a");
         AtomicValue<String> value = text(client);
         await(value.updateAndGetAsync(before -> "blue"));
-        Versioned<String> old = await(value.getAsync());
+        Versioned<String> old = await(value.getVersionedAsync());
         await(session(client).commit(Commit.builder().delete(VALUE).build()));
         await(value.updateAndGetAsync(before -> "blue"));
 
         assertThat(await(value.compareAndSetAsync(old, "red"))).isFalse();
 
-        Versioned<String> now = await(value.getAsync());
+        Versioned<String> now = await(value.getVersionedAsync());
         assertThat(now.value()).isEqualTo("blue");
         assertThat(now.revision()).isGreaterThan(old.revision());
         assertThat(await(value.compareAndSetAsync(now, "red"))).isTrue();
-        assertThat(await(value.getAsync()).value()).isEqualTo("red");
+        assertThat(await(value.getAsync())).isEqualTo("red");
     }
 
     @Test
     void oneClientSetsTheFirstValue() {
         AtomicValue<String> a = text(open("a"));
         AtomicValue<String> b = text(open("b"));
-        Versioned<String> nothing = await(a.getAsync());
+        Versioned<String> nothing = await(a.getVersionedAsync());
         assertThat(nothing.value()).isEqualTo("none");
         assertThat(nothing.revision()).isZero();
 
@@ -283,7 +284,7 @@ public abstract class ValueContract extends RecipeContract {
 
         boolean isOfA = await(both.get(0));
         assertThat(await(both.get(1))).isEqualTo(!isOfA);
-        assertThat(await(a.getAsync()).value()).isEqualTo(isOfA ? "of a" : "of b");
+        assertThat(await(a.getAsync())).isEqualTo(isOfA ? "of a" : "of b");
     }
 
     @Test
@@ -298,7 +299,7 @@ public abstract class ValueContract extends RecipeContract {
 
         updates.forEach(this::await);
 
-        assertThat(await(text(clients().get(0)).getAsync()).value())
+        assertThat(await(text(clients().get(0)).getAsync()))
                 .hasSize("none".length() + 12)
                 .startsWith("none")
                 .matches("[^a]*(a[^a]*){4}")
@@ -317,7 +318,7 @@ public abstract class ValueContract extends RecipeContract {
         assertThatThrownBy(() -> await(value.updateAndGetAsync(before -> null)))
                 .hasMessageContaining("must not be null");
 
-        assertThat(await(value.getAsync()).revision()).isZero();
+        assertThat(await(value.getVersionedAsync()).revision()).isZero();
     }
 
     @Test
@@ -333,10 +334,10 @@ public abstract class ValueContract extends RecipeContract {
                 .hasMessageContaining("another release");
         assertThatThrownBy(await(watcher.awaitAsync(now -> now.revision() > 0))::value)
                 .isInstanceOf(IllegalStateException.class);
-        assertThat(await(newer.getAsync()).value()).isEqualTo("seven");
+        assertThat(await(newer.getAsync())).isEqualTo("seven");
 
         await(newer.updateAndGetAsync(before -> "7"));
-        long revision = await(newer.getAsync()).revision();
+        long revision = await(newer.getVersionedAsync()).revision();
         assertThat(await(watcher.awaitAsync(now -> now.revision() == revision)).value())
                 .isEqualTo(7);
         assertThat(await(older.updateAndGetAsync(before -> before + 1))).isEqualTo(8);
@@ -393,7 +394,8 @@ public abstract class ValueContract extends RecipeContract {
 
         assertThat(number.addAndGet(3)).isEqualTo(3);
         assertThat(number.updateAndGet(before -> 2 * before)).isEqualTo(6);
-        Versioned<Long> six = number.get();
+        Versioned<Long> six = number.getVersioned();
+        assertThat(number.get()).isEqualTo(6);
         assertThat(six.value()).isEqualTo(6);
         assertThat(number.compareAndSet(six, 5L)).isTrue();
         assertThat(number.compareAndSet(six, 4L)).isFalse();
@@ -413,6 +415,7 @@ public abstract class ValueContract extends RecipeContract {
                 .hasMessageContaining("client is closed");
         assertThatThrownBy(() -> await(number.getAsync())).isInstanceOf(SessionClosedException.class);
         assertThatThrownBy(number::watch).isInstanceOf(SessionClosedException.class);
+        assertThatThrownBy(() -> client.atomicLong(NAME)).isInstanceOf(SessionClosedException.class);
     }
 
     // ---- short forms
@@ -433,6 +436,6 @@ public abstract class ValueContract extends RecipeContract {
     }
 
     private long value(DistributedAtomicLong number) {
-        return await(number.getAsync()).value();
+        return await(number.getAsync());
     }
 }
