@@ -1,7 +1,10 @@
 package io.quorate;
+
 import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.barrier.DistributedBarrier;
+import io.quorate.barrier.DistributedCountDownLatch;
 import io.quorate.breaker.BreakerProjection;
 import io.quorate.breaker.BreakerSnapshot;
 import io.quorate.breaker.Breakers;
@@ -73,7 +76,7 @@ public final class Admin {
         SERVICE,
         /** See {@link Quorate#taskQueue}. */
         TASK_QUEUE,
-        /** See {@link Quorate#latch}. */
+        /** See {@link Quorate#countDownLatch}. */
         LATCH,
         /** See {@link Quorate#barrier}. */
         BARRIER,
@@ -159,8 +162,8 @@ public final class Admin {
             case SHARDS -> List.of(QueueKeys.SHARDS);
             case SERVICE -> List.of(ServiceRegistration.ROOT);
             case TASK_QUEUE -> List.of(QueueKeys.TASKS);
-            case LATCH -> List.of(QueueKeys.LATCHES);
-            case BARRIER -> List.of(QueueKeys.BARRIERS);
+            case LATCH -> List.of(DistributedCountDownLatch.ROOT);
+            case BARRIER -> List.of(DistributedBarrier.ROOT);
             case ATOMIC_LONG -> List.of(DistributedAtomicLong.ROOT);
             case ATOMIC_VALUE -> List.of(AtomicValue.ROOT);
             case ID_GENERATOR -> List.of(IdGenerator.ROOT);

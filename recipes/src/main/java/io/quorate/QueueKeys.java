@@ -18,11 +18,5 @@ final class QueueKeys {
     /** Where the data of task queues is. */
     static final Key TASKS = Key.of("/tasks");
 
-    /** Where the parties of barriers are. */
-    static final Key BARRIERS = Key.of("/barriers");
-
-    /** Where the latches are, which are no queues. */
-    static final Key LATCHES = Key.of("/latches");
-
     private QueueKeys() {}
 }

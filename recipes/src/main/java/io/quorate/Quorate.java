@@ -3,9 +3,7 @@ package io.quorate;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.barrier.DistributedBarrier;
-import io.quorate.barrier.DistributedLatch;
-import io.quorate.barrier.EntryLatch;
-import io.quorate.barrier.QueueBarrier;
+import io.quorate.barrier.DistributedCountDownLatch;
 import io.quorate.breaker.Breakers;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreakerOptions;
@@ -431,11 +429,11 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     /**
      * Returns the latch of the given name, which all clients on the same backend and namespace share.
      *
-     * @param parts how many parts open it, 1 to {@value DistributedLatch#MAX_PARTS}; the same for all clients
+     * @param parts how many parts open it, 1 to {@value DistributedCountDownLatch#MAX_PARTS}; the same for all clients
      * @throws IllegalArgumentException if the number of parts is out of its range
      */
-    public DistributedLatch latch(String name, int parts) {
-        return new EntryLatch(context, name, RecipeKeys.of(QueueKeys.LATCHES, name), parts);
+    public DistributedCountDownLatch countDownLatch(String name, int parts) {
+        return DistributedCountDownLatch.of(this, name, parts);
     }
 
     /**
@@ -446,7 +444,7 @@ public final class Quorate implements RecipeHost, AutoCloseable {
      * @throws IllegalArgumentException if the number of parties is out of its range
      */
     public DistributedBarrier barrier(String name, int parties) {
-        return new QueueBarrier(context, name, context.key(QueueKeys.BARRIERS, name), parties);
+        return DistributedBarrier.of(this, name, parties);
     }
 
     /**

@@ -1,67 +1,61 @@
 package io.quorate.barrier;
 
 import io.quorate.OutcomeUnknownException;
+import io.quorate.SessionClosedException;
 import io.quorate.Subscription;
 import io.quorate.TimeoutExceededException;
+import io.quorate.recipe.RecipeHandle;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The place of one party in a round of a {@link DistributedBarrier}.
+ * One party in a round of a {@link DistributedBarrier}.
  *
- * <p><b>Either all parties leave together, or the round is broken</b> and each of them learns that. A round breaks when
- * a party abandons it or gives up waiting for the others, when its session ends, or when its entry is deleted, until
- * all parties have left.
+ * <p><b>Either all parties leave together, or the round is broken</b> and each of them learns that. Until all parties
+ * have left, a round breaks when a party is closed, gives up waiting for the others, or loses its session or its entry.
+ *
+ * <p>Only {@link #leave} reports success. Call it as the last statement of a try-with-resources block: if the work
+ * throws, {@link #close()} breaks the round. An arrival closes itself when its round has ended, and
+ * {@link #lastFailure()} then says why the round broke.
  *
  * <p>Safe for use by many threads.
  */
-public interface Arrival extends AutoCloseable {
+public interface Arrival extends RecipeHandle {
 
     /** Returns whether the round is broken. */
     boolean isBroken();
 
     /**
-     * Registers a callback for the moment when the round breaks. The callback executor of the client runs it once, at
-     * once if the round is broken.
+     * Registers a listener for the moment when the round breaks. The callback executor of the client runs it once,
+     * immediately if the round is broken.
      *
-     * @return closes to forget the callback
+     * @return closes to forget the listener
      */
-    Subscription onBroken(Runnable callback);
+    Subscription onBroken(Runnable listener);
 
     /**
-     * Ends the work of this party, and waits until all others have ended theirs.
+     * Reports that the work of this party has succeeded, and waits until all others have done the same.
      *
-     * @param atMost how long to wait. The call returns within this time even if the backend is down.
+     * @param timeout how long to wait, as for {@link DistributedBarrier#enter}
      * @throws TimeoutExceededException if the time is over; the round is broken then
      * @throws RoundBrokenException if the round is broken
      * @throws OutcomeUnknownException if the backend did not answer in time
-     * @throws IllegalStateException on an event loop
+     * @throws SessionClosedException if the client is closed
+     * @throws IllegalStateException if this arrival was closed before its round ended, or on an event loop
      * @throws InterruptedException if the thread is interrupted while it waits; the round is broken then, unless all
      *     had left
      */
-    void leave(Duration atMost) throws InterruptedException;
+    void leave(Duration timeout) throws InterruptedException;
 
     /**
      * Leaves without blocking, as {@link #leave} does. The future completes on the callback executor as soon as the
      * outcome is certain. Cancelling it gives up waiting, which breaks the round.
      */
-    CompletableFuture<Void> leaveAsync(Duration atMost);
+    CompletableFuture<Void> leaveAsync(Duration timeout);
 
     /**
-     * Breaks the round, because this party cannot end its work. Does not wait. Does nothing once all parties have left.
-     *
-     * <p>Call it when the work fails: {@link #close()} alone would tell the others that it is done.
-     */
-    void abandon();
-
-    /**
-     * Leaves as {@link #leave} does, and waits for the others as long as this party was ready to wait at the entrance.
-     * An interrupt breaks the round, and the thread remains interrupted. Does nothing if this party has left or
-     * abandoned the round.
-     *
-     * @throws TimeoutExceededException if the time is over; the round is broken then
-     * @throws RoundBrokenException if the round is broken
-     * @throws OutcomeUnknownException if the backend did not answer in time
+     * Breaks the round, unless all parties have left. That includes a round in which this party still waits in
+     * {@link #leaveAsync}. Waits neither for the others nor for the backend. Idempotent.
      */
     @Override
     void close();

@@ -1,7 +1,10 @@
 package io.quorate.barrier;
 
+import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
+import io.quorate.SessionClosedException;
 import io.quorate.TimeoutExceededException;
+import io.quorate.recipe.RecipeHost;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -10,11 +13,11 @@ import java.util.concurrent.CompletableFuture;
  * such phase is a round.
  *
  * <p><b>Either all parties enter or none.</b> If a party gives up, the others continue to wait for another one, each as
- * long as its own time limit. The first parties that wait enter; a surplus party waits for the next round. That begins
+ * long as its own timeout. The first parties that wait enter; a surplus party waits for the next round. That begins
  * when all parties of the last one have left or are gone.
  *
  * <p>A party is an entry of the client's session. A party that waits survives a lost connection. If its session expires
- * or its entry is deleted, it lines up again at the end.
+ * or its entry is deleted, it joins the queue again at the end.
  *
  * <p>Safe for use by many threads, each of which can be a party. Blocking methods throw {@link IllegalStateException}
  * on an event loop.
@@ -24,48 +27,61 @@ public interface DistributedBarrier {
     /** The most parties that a barrier can have, because one commit lets all of them enter. */
     int MAX_PARTIES = 100;
 
+    /** The key above all barriers. */
+    Key ROOT = Key.of("/barriers");
+
+    /**
+     * Returns the barrier of the given name, which all clients on the same backend and namespace share.
+     *
+     * @param parties how many parties enter together, 1 to {@value #MAX_PARTIES}; the same for all clients
+     * @throws IllegalArgumentException if the number of parties is out of its range
+     * @throws SessionClosedException if the client is closed
+     */
+    static DistributedBarrier of(RecipeHost host, String name, int parties) {
+        return new QueueBarrier(host.context(), name, parties);
+    }
+
     /** Returns the name of the barrier. */
     String name();
 
     /**
      * Waits until all parties are there, and enters with them.
      *
-     * @param atMost how long to wait. The call returns within this time even if the backend is down. The last quarter,
-     *     but at most a second, is reserved for leaving the line, so that the answer is certain.
-     * @return the place in the round; close it to end the phase together with the others
+     * @param timeout how long to wait. The call returns within this time even if the backend is down. The last quarter,
+     *     but at most a second, is reserved for giving up, so that the answer is certain. A timeout below 100
+     *     milliseconds limits only the wait for the others, and the round trips may take up to the operation timeout.
+     *     So the last party can enter with a timeout of zero.
+     * @return this party in the round; call {@link Arrival#leave} when its work has succeeded, and always close it
+     * @throws SessionClosedException if the client is closed
      * @throws TimeoutExceededException if the time is over; no party has entered with this one
-     * @throws OutcomeUnknownException if the backend did not confirm in time that this party has left the line. If the
+     * @throws OutcomeUnknownException if the backend did not confirm in time that this party has given up. If the
      *     others have entered, their round is broken.
      * @throws IllegalStateException if the parties do not agree on their number
      * @throws InterruptedException if the thread is interrupted while it waits. If the others have entered, their round
      *     is broken.
      */
-    Arrival enter(Duration atMost) throws InterruptedException;
+    Arrival enter(Duration timeout) throws InterruptedException;
 
     /**
      * Enters without blocking, as {@link #enter} does. The future completes on the callback executor as soon as the
-     * outcome is certain, which may be later than the time limit if the backend is down. Cancelling it gives up; if the
+     * outcome is certain, which may be later than the timeout if the backend is down. Cancelling it gives up; if the
      * others have entered, their round is broken.
      */
-    CompletableFuture<Arrival> enterAsync(Duration atMost);
+    CompletableFuture<Arrival> enterAsync(Duration timeout);
 
     /**
      * Enters, runs a task on this thread, and waits until the tasks of all parties have ended. If the task throws, the
-     * round is {@linkplain Arrival#abandon() abandoned} without waiting.
+     * round is broken.
      *
-     * @param atMost how long to wait for the others, before the task and again after it
+     * @param timeout how long to wait for the others, before the task and again after it
      * @throws TimeoutExceededException if the time is over, before the task or after it
      * @throws RoundBrokenException if another party did not end its task
      * @throws InterruptedException if the thread is interrupted while it waits, before the task or after it
      */
-    default void run(Duration atMost, Runnable task) throws InterruptedException {
-        Arrival arrival = enter(atMost);
-        try {
+    default void run(Duration timeout, Runnable task) throws InterruptedException {
+        try (Arrival arrival = enter(timeout)) {
             task.run();
-        } catch (Throwable e) {
-            arrival.abandon();
-            throw e;
+            arrival.leave(timeout);
         }
-        arrival.leave(atMost);
     }
 }

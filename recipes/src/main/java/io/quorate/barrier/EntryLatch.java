@@ -1,6 +1,7 @@
 package io.quorate.barrier;
 
 import static io.quorate.internal.Printable.printable;
+import static java.util.Objects.requireNonNull;
 
 import io.quorate.Bytes;
 import io.quorate.Commit;
@@ -8,6 +9,7 @@ import io.quorate.CommitFailedException.Reason;
 import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.QuorateException;
+import io.quorate.SessionClosedException;
 import io.quorate.TimeoutExceededException;
 import io.quorate.Watcher;
 import io.quorate.recipe.CachingWatcher;
@@ -28,7 +30,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
 /** A latch that has an entry for each part that was counted down. */
-public final class EntryLatch implements DistributedLatch {
+final class EntryLatch implements DistributedCountDownLatch {
 
     /** The number of times that a reset starts again because the key above the parts still has children. */
     private static final int MAX_REFUSALS = 100;
@@ -38,20 +40,15 @@ public final class EntryLatch implements DistributedLatch {
     private final Key root;
     private final int parts;
 
-    /**
-     * Creates the latch of the given name.
-     *
-     * @param root the key above the parts
-     * @throws IllegalArgumentException if the number of parts is out of its range
-     */
-    public EntryLatch(RecipeContext context, String name, Key root, int parts) {
+    EntryLatch(RecipeContext context, String name, int parts) {
+        context.ensureNotClosed();
+        this.root = RecipeKeys.of(ROOT, requireNonNull(name, "name"));
         if (parts < 1 || parts > MAX_PARTS) {
             throw new IllegalArgumentException(printable(
                     "the number of parts of latch '" + name + "' must be 1 to " + MAX_PARTS + ", but is " + parts));
         }
         this.context = context;
         this.name = name;
-        this.root = root;
         this.parts = parts;
     }
 
@@ -78,7 +75,7 @@ public final class EntryLatch implements DistributedLatch {
 
     private Commit counting(String part) {
         return Commit.builder()
-                .create(root.child(part), Bytes.utf8(context.ownerName()))
+                .create(root.child(requireNonNull(part, "part")), Bytes.utf8(context.ownerName()))
                 .build();
     }
 
@@ -95,28 +92,40 @@ public final class EntryLatch implements DistributedLatch {
     // ---- waiting
 
     @Override
-    public void await(Duration atMost) throws InterruptedException {
+    public void await(Duration timeout) throws InterruptedException {
+        requireNonNull(timeout, "timeout");
         context.ensureNotInEventLoop();
-        Watcher<SortedMap<Key, Entry>> watcher = watch();
+        try (Watcher<SortedMap<Key, Entry>> watcher = watch()) {
+            if (ShortTimeouts.isShort(timeout)) {
+                watcher.await(any -> true, ShortTimeouts.extend(context, timeout));
+            }
+            awaitOpen(watcher, timeout);
+        }
+    }
+
+    private void awaitOpen(Watcher<SortedMap<Key, Entry>> watcher, Duration timeout) throws InterruptedException {
         try {
-            watcher.await(this::isOpen, atMost);
+            watcher.await(this::isOpen, timeout);
         } catch (TimeoutExceededException e) {
             if (!watcher.isConnected()) {
                 throw e;
             }
-            int missing = missing(partsOf(watcher.current().keySet()));
+            int missing = count(partsOf(watcher.current().keySet()));
             throw new TimeoutExceededException(
-                    "waiting for " + this, atMost, missing + " of " + parts + " parts are missing");
-        } finally {
-            watcher.close();
+                    "waiting for " + this, timeout, missing + " of " + parts + " parts are missing");
         }
     }
 
     @Override
     public CompletableFuture<Void> awaitAsync() {
-        Watcher<SortedMap<Key, Entry>> watcher = watch();
+        Watcher<SortedMap<Key, Entry>> watcher;
+        try {
+            watcher = watch();
+        } catch (SessionClosedException e) {
+            return CompletableFuture.failedFuture(e);
+        }
         CompletableFuture<Void> open = watcher.awaitAsync(this::isOpen).thenAccept(state -> {});
-        open.whenComplete((done, failure) -> watcher.close());
+        var unused = open.whenComplete((done, failure) -> watcher.close());
         return open;
     }
 
@@ -126,22 +135,22 @@ public final class EntryLatch implements DistributedLatch {
     }
 
     private boolean isOpen(SortedMap<Key, Entry> entries) {
-        return missing(partsOf(entries.keySet())) == 0;
+        return count(partsOf(entries.keySet())) == 0;
     }
 
     // ---- reading
 
     @Override
-    public int missing() throws InterruptedException {
-        return missing(countedParts());
+    public int getCount() throws InterruptedException {
+        return count(countedParts());
     }
 
     @Override
-    public CompletableFuture<Integer> missingAsync() {
-        return context.onCallbackExecutor(reading().thenApply(this::missing));
+    public CompletableFuture<Integer> getCountAsync() {
+        return context.onCallbackExecutor(reading().thenApply(this::count));
     }
 
-    private int missing(Collection<String> counted) {
+    private int count(Collection<String> counted) {
         return Math.max(0, parts - counted.size());
     }
 

@@ -4,7 +4,6 @@ import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.BackendUnavailableException;
-import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Entry;
 import io.quorate.Guard;
@@ -12,17 +11,15 @@ import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.QuorateException;
 import io.quorate.SessionClosedException;
-import io.quorate.SessionExpiredException;
 import io.quorate.Subscription;
 import io.quorate.TimeoutExceededException;
 import io.quorate.recipe.Backoff;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.Listeners;
 import io.quorate.recipe.PersistentWatch;
+import io.quorate.recipe.Recipe;
 import io.quorate.recipe.RecipeContext;
-import io.quorate.recipe.SerialExecutor;
 import io.quorate.recipe.Timer;
-import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.Ticket;
 import io.quorate.spi.Watch;
@@ -32,7 +29,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,10 +48,7 @@ import org.jspecify.annotations.Nullable;
  * So if one party gives up, no other can enter or leave with it, and if the others have done so, it has as well. A
  * ticket that is missing from an open round breaks the round, whatever the reason.
  */
-final class Party implements Arrival, PersistentWatch.Listener {
-
-    /** The most time that is reserved for giving up with a certain outcome. */
-    private static final Duration LONGEST_FAREWELL = Duration.ofSeconds(1);
+final class Party extends Recipe implements Arrival {
 
     private enum Stage {
         ENTERING,
@@ -64,88 +57,74 @@ final class Party implements Arrival, PersistentWatch.Listener {
         OVER
     }
 
-    private final RecipeContext context;
-    private final String barrier;
     private final Key queue;
     private final int parties;
-    private final Duration atMost;
-    private final SerialExecutor serialExecutor;
-    private final PersistentWatch feed;
+    private final Duration entryTimeout;
+    private final PartyTicket ticket;
+    private final PersistentWatch watch;
     private final BarrierProjection projection;
-    private final Timer limit;
-    private final Timer retry;
+    private final StageTimeout timeout;
+    private final Timer retry = newTimer();
     private final Backoff backoff = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(2));
+
     private final CompletableFuture<Arrival> entered = new CompletableFuture<>();
     private final CompletableFuture<Boolean> left = new CompletableFuture<>();
-    private final Listeners<QuorateException> broken;
-    private final AtomicBoolean isLeaving = new AtomicBoolean();
-    private volatile Subscription registration = () -> {};
+    private final Listeners<QuorateException> broken = newListeners();
 
-    // The following fields are confined to the flow.
+    /** Whether the round has ended before this party was closed. Then {@link #leave} reports its outcome. */
+    private volatile boolean hasOutcome;
 
+    // Confined to the serial executor.
     private Stage stage = Stage.ENTERING;
-    private @Nullable Session session;
-    private @Nullable CompletableFuture<List<Ticket>> request;
-    private @Nullable Ticket ticket;
-    private @Nullable BarrierState state;
-    private @Nullable QuorateException obstacle;
-
-    /** Whether the backend refuses to watch the queue, because it is at a limit. */
-    private boolean isWatchRefused;
-
-    private Subscription quiet = () -> {};
-    private long batches;
-    private boolean isCommitting;
+    private Subscription quietWait = () -> {};
     private boolean isWatching;
+    private boolean isCommitting;
+    private @Nullable Session watchSession;
+    private @Nullable QuorateException watchFailure;
+    private @Nullable BarrierState state;
+    private long batches;
 
     /** The revision from which on a state shows what has become of the ticket. */
     private long known;
 
-    /** The ticket that was there when this party began to follow the queue. */
-    private @Nullable Ticket followedWith;
+    /** The ticket that existed when this party began to watch the queue. */
+    private @Nullable Ticket watchedWith;
 
     /** The tickets of the round when this party first saw it. */
     private List<Entry> companions = List.of();
 
-    /** Why the time limit of this stage was not enough, once it is over. */
-    private @Nullable TimeoutExceededException late;
-
-    Party(RecipeContext context, String barrier, Key queue, int parties, Duration atMost) {
-        this.context = context;
-        this.barrier = barrier;
+    Party(RecipeContext context, String name, Key queue, int parties, Duration entryTimeout) {
+        super(context, "barrier", name);
         this.queue = queue;
         this.parties = parties;
-        this.atMost = atMost;
-        this.serialExecutor = new SerialExecutor("a party of " + barrier, Runnable::run);
-        this.feed = new PersistentWatch(context, serialExecutor, queue, Watch.Scope.SUBTREE, this);
+        this.entryTimeout = entryTimeout;
+        this.ticket = new PartyTicket(context, serialExecutor(), queue, parties, new TicketEvents());
+        this.watch = new PersistentWatch(context, serialExecutor(), queue, Watch.Scope.SUBTREE, new WatchEvents());
         this.projection = new BarrierProjection(queue);
-        this.limit = new Timer(context, serialExecutor);
-        this.retry = new Timer(context, serialExecutor);
-        this.broken = new Listeners<>(barrier, new SerialExecutor(barrier, context.callbackExecutor()));
+        this.timeout = new StageTimeout(context, newTimer(), this::whyLate, this::timedOut);
     }
 
-    // ---- what the user does
+    // ---- calls of the user
 
-    /** Begins to enter. A user who completes the future by other means gives up. */
+    /** Begins to enter. Completing the future by other means gives up. */
     CompletableFuture<Arrival> enter() {
-        entered.whenComplete((arrival, failure) -> abandonIf(failure));
-        registration = context.onClose(() -> {
-            serialExecutor.execute(() -> {
-                // It goes with the session, together with those of all other parties of this client.
-                ticket = null;
-                end(new SessionClosedException(barrier + " was left, because its client was closed"));
-            });
-            return CompletableFuture.completedFuture(null);
-        });
-        serialExecutor.execute(() -> {
-            limitStage(atMost, "entering ");
-            context.session()
-                    .whenComplete((live, failure) -> serialExecutor.execute(() -> {
-                        session = live;
-                        join();
-                    }));
-        });
+        begin();
+        closeIfFails(entered);
         return entered;
+    }
+
+    /** Gives up if a future fails, for example because the user cancels it. */
+    void closeIfFails(CompletableFuture<?> future) {
+        var unused = future.exceptionally(failure -> {
+            var unusedToo = closeAsync();
+            return null;
+        });
+    }
+
+    @Override
+    protected void onStart() {
+        timeout.start("entering " + this, entryTimeout);
+        ticket.request();
     }
 
     @Override
@@ -154,132 +133,148 @@ final class Party implements Arrival, PersistentWatch.Listener {
     }
 
     @Override
-    public Subscription onBroken(Runnable callback) {
-        requireNonNull(callback, "callback");
-        return broken.add(cause -> callback.run());
+    public Optional<Throwable> lastFailure() {
+        return Optional.ofNullable(broken.state());
     }
 
     @Override
-    public void leave(Duration limitOfLeaving) throws InterruptedException {
-        context.ensureNotInEventLoop();
+    public Subscription onBroken(Runnable listener) {
+        requireNonNull(listener, "listener");
+        return broken.add(cause -> listener.run());
+    }
+
+    @Override
+    public void leave(Duration leaveTimeout) throws InterruptedException {
+        requireNonNull(leaveTimeout, "timeout");
         try {
-            context.awaitChange(
-                    "leaving " + barrier,
-                    "do not rely on what the others did in this round",
-                    limitOfLeaving,
-                    () -> beginToLeave(limitOfLeaving));
+            context()
+                    .awaitChange(
+                            "leaving " + this,
+                            "do not rely on what the others did in this round",
+                            ShortTimeouts.extend(context(), leaveTimeout),
+                            () -> beginToLeave(leaveTimeout));
         } catch (InterruptedException e) {
             // The interrupt may have come before this party began to leave.
-            abandon();
+            var unused = closeAsync();
             throw e;
         }
     }
 
     @Override
-    public CompletableFuture<Void> leaveAsync(Duration limitOfLeaving) {
+    public CompletableFuture<Void> leaveAsync(Duration leaveTimeout) {
+        requireNonNull(leaveTimeout, "timeout");
         CompletableFuture<Void> result =
-                context.onCallbackExecutor(beginToLeave(limitOfLeaving).thenAccept(done -> {}));
-        result.whenComplete((done, failure) -> abandonIf(failure));
+                context().onCallbackExecutor(beginToLeave(leaveTimeout).thenAccept(done -> {}));
+        closeIfFails(result);
         return result;
     }
 
-    private CompletableFuture<Boolean> beginToLeave(Duration limitOfLeaving) {
-        requireNonNull(limitOfLeaving, "atMost");
-        if (isLeaving.compareAndSet(false, true)) {
-            left.whenComplete((done, failure) -> abandonIf(failure));
-            serialExecutor.execute(() -> {
-                if (stage == Stage.WORKING) {
-                    stage = Stage.LEAVING;
-                    limitStage(limitOfLeaving, "leaving ");
-                    act();
-                }
-            });
+    private CompletableFuture<Boolean> beginToLeave(Duration leaveTimeout) {
+        try {
+            context().ensureNotClosed();
+            if (isClosed() && !hasOutcome) {
+                ensureOpen();
+            }
+        } catch (SessionClosedException | IllegalStateException closed) {
+            return CompletableFuture.failedFuture(closed);
         }
+        closeIfFails(left);
+        serialExecutor().execute(() -> {
+            if (stage == Stage.WORKING) {
+                stage = Stage.LEAVING;
+                timeout.start("leaving " + this, leaveTimeout);
+                act();
+            }
+        });
         return left;
     }
 
     @Override
-    public void abandon() {
-        isLeaving.set(true);
-        serialExecutor.execute(() -> end(new RoundBrokenException(barrier, "this party has abandoned it")));
+    protected CompletableFuture<?> onClose() {
+        end(whyClosed());
+        return ticket.close();
     }
 
-    private void abandonIf(@Nullable Throwable failure) {
-        if (failure != null) {
-            abandon();
-        }
-    }
-
-    @Override
-    public void close() {
-        if (isLeaving.get()) {
-            return;
-        }
+    private QuorateException whyClosed() {
         try {
-            leave(atMost);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new RoundBrokenException(barrier, "this party was interrupted while it waited for the others");
+            context().ensureOpen();
+            return new RoundBrokenException(toString(), "this party was closed before all had left");
+        } catch (SessionClosedException clientIsClosed) {
+            return clientIsClosed;
         }
     }
 
-    @Override
-    public String toString() {
-        return "arrival at " + barrier;
-    }
+    // ---- reports of the backend
 
-    // ---- what the backend reports
+    private final class TicketEvents implements PartyTicket.Listener {
 
-    @Override
-    public void onSession(Session opened) {
-        session = opened;
-        if (ticket == null) {
-            join();
+        @Override
+        public void onTicket(Ticket mine, CompletableFuture<Optional<Entry>> round) {
+            known = mine.revision();
+            then(round, entry -> joined(mine, entry), unread -> joined(mine, Optional.empty()));
         }
-    }
 
-    @Override
-    public void onBatch(WatchBatch batch) {
-        obstacle = null;
-        isWatchRefused = false;
-        backoff.reset();
-        batches++;
-        state = projection.apply(batch);
-        act();
-    }
-
-    @Override
-    public void onUnavailable(QuorateException cause) {
-        obstacle = cause;
-        isWatchRefused = BackendUnavailableException.Reason.OVERLOADED.isReasonOf(cause);
-        if (late != null) {
+        @Override
+        public void onRetry() {
             act();
         }
+
+        @Override
+        public void onFailure(QuorateException cause) {
+            end(cause);
+        }
     }
 
-    @Override
-    public void onClosed(QuorateException cause) {
-        end(cause);
+    private final class WatchEvents implements PersistentWatch.Listener {
+
+        @Override
+        public void onSession(Session session) {
+            watchSession = session;
+        }
+
+        @Override
+        public void onBatch(WatchBatch batch) {
+            watchFailure = null;
+            backoff.reset();
+            batches++;
+            state = projection.apply(batch);
+            act();
+        }
+
+        @Override
+        public void onUnavailable(QuorateException cause) {
+            watchFailure = cause;
+            if (timeout.exceeded() != null) {
+                act();
+            }
+        }
+
+        @Override
+        public void onClosed(QuorateException cause) {
+            end(cause);
+        }
     }
 
-    // ---- what to do next
+    // ---- the next step
 
     private void act() {
         BarrierState now = state;
-        Ticket mine = ticket;
-        Session on = session;
+        Ticket mine = ticket.current();
+        TimeoutExceededException late = timeout.exceeded();
         if (stage == Stage.OVER || isCommitting) {
             return;
         }
         if (mine == null) {
-            join();
-        } else if (late != null && isWatchRefused) {
-            // Without the state of the queue, this party cannot give up with a certain outcome.
+            // A ticket that is on its way may complete a round, so the party waits for it.
+            if (late != null && !ticket.isOnItsWay()) {
+                end(late);
+            }
+        } else if (late != null && BackendUnavailableException.Reason.OVERLOADED.isReasonOf(watchFailure)) {
+            // The backend refuses the watch. Without the state, this party cannot give up with a certain outcome.
             end(new OutcomeUnknownException(
-                    "the time for " + barrier + " is over, and the round may be broken: " + whoIsMissing(), obstacle));
-        } else if (now != null
-                && on != null
-                && (isCurrent(now, mine) || !mine.owner().equals(on.id()))) {
+                    "the time for " + this + " is over, and the round may be broken: " + whyLate(), watchFailure));
+        } else if (now != null && (isCurrent(now, mine) || hasOutlivedSessionOf(mine))) {
+            timeout.backendHasAnswered();
             if (stage == Stage.ENTERING) {
                 enter(now, mine);
             } else {
@@ -289,68 +284,17 @@ final class Party implements Arrival, PersistentWatch.Listener {
     }
 
     /**
-     * Returns whether a state is new enough. An empty first one has no revision, and shows that the ticket is gone if
-     * that was there before.
+     * Returns whether a state is new enough. An empty first state has no revision. It shows that the ticket is gone if
+     * the ticket is older than the watch.
      */
     private boolean isCurrent(BarrierState now, Ticket mine) {
-        return now.revision() >= known || (now.revision() == 0 && mine.equals(followedWith));
+        return now.revision() >= known || (now.revision() == 0 && mine.equals(watchedWith));
     }
 
-    /** Takes a ticket, unless there is no time left for that. */
-    private void join() {
-        Session on = session;
-        if (request != null || stage != Stage.ENTERING) {
-            return;
-        }
-        if (late != null) {
-            end(late);
-            return;
-        }
-        if (on == null || on.state().isTerminal()) {
-            // The feed reports the next session.
-            watch();
-            return;
-        }
-        CompletableFuture<List<Ticket>> asked;
-        CompletableFuture<Optional<Entry>> latest;
-        try {
-            String label = Round.label(parties) + Namesakes.labelSuffix(Bytes.utf8(context.ownerName()), on.id());
-            asked = on.enqueueAll(List.of(queue), label, Bytes.utf8(context.ownerName()), !isWatching);
-            latest = isWatching ? CompletableFuture.completedFuture(Optional.empty()) : on.get(queue, Read.ANY);
-        } catch (RuntimeException e) {
-            end(Failures.of(e));
-            return;
-        }
-        request = asked;
-        asked.whenComplete((tickets, failure) -> serialExecutor.execute(() -> {
-            request = null;
-            if (tickets == null) {
-                notJoined(Failures.of(failure));
-                return;
-            }
-            Ticket mine = tickets.get(0);
-            ticket = mine;
-            if (stage == Stage.OVER) {
-                // The party gave up while the ticket was on its way.
-                giveBack();
-                return;
-            }
-            known = mine.revision();
-            latest.whenComplete((entry, unread) ->
-                    serialExecutor.execute(() -> joined(mine, entry == null ? Optional.empty() : entry)));
-        }));
-    }
-
-    private void notJoined(QuorateException failure) {
-        if (failure instanceof SessionExpiredException) {
-            watch();
-            act();
-        } else if (failure instanceof BackendUnavailableException) {
-            obstacle = failure;
-            retry.set(backoff.next(), this::act);
-        } else {
-            end(failure);
-        }
+    /** Returns whether the watch runs on a later session than the one that owned a ticket. */
+    private boolean hasOutlivedSessionOf(Ticket mine) {
+        Session session = watchSession;
+        return session != null && !session.state().isTerminal() && !mine.owner().equals(session.id());
     }
 
     /**
@@ -362,80 +306,80 @@ final class Party implements Arrival, PersistentWatch.Listener {
      */
     private void joined(Ticket mine, Optional<Entry> latest) {
         List<Key> all = List.of();
-        if (latest.isPresent() && stage == Stage.ENTERING && late == null) {
+        if (latest.isPresent() && stage == Stage.ENTERING && timeout.exceeded() == null) {
             List<Key> line = new ArrayList<>();
             mine.ahead().forEach(each -> line.add(each.key()));
             line.add(mine.key());
             all = Round.parse(latest.get().value()).next(line, mine.key(), parties);
         }
         if (all.isEmpty() || Namesakes.areAmong(all)) {
-            waitFor(mine);
+            waitForOthers(mine);
             return;
         }
         Commit opening =
                 forAll(all, Commit.builder().update(latest.get(), Round.of(all).format()));
-        context.call(on -> on.commit(opening))
-                .whenComplete((done, failure) -> serialExecutor.execute(() -> {
-                    if (done != null && stage == Stage.ENTERING) {
-                        known = done.revision();
-                        hasEntered();
-                    }
-                    watch();
-                }));
+        then(context().call(on -> on.commit(opening)), done -> opened(done.revision()), refused -> watch());
     }
 
     /**
-     * Waits for the others, and follows the whole queue only if that is needed to open a round or to refuse this party.
+     * Waits for the others, and watches the whole queue only if that is needed to open a round or refuse this party.
      */
-    private void waitFor(Ticket mine) {
-        Session on = session;
+    private void waitForOthers(Ticket mine) {
         boolean isNeverLast = mine.ahead().size() < parties - 1
                 && mine.ahead().stream().allMatch(each -> Round.parties(each.key()) == parties);
-        if (isWatching || on == null || late != null || !isNeverLast) {
+        if (isWatching || timeout.exceeded() != null || !isNeverLast) {
             watch();
             act();
         } else if (stage == Stage.ENTERING) {
-            QuietWait wait = new QuietWait(mine, serialExecutor, this::woken);
-            quiet = wait;
-            wait.begin(on);
+            timeout.backendHasAnswered();
+            QuietWait wait = new QuietWait(
+                    mine,
+                    serialExecutor(),
+                    round -> round.ifPresentOrElse(entry -> opened(entry.modRevision()), this::watch));
+            quietWait = wait;
+            wait.begin(ticket.session());
         }
     }
 
-    private void woken(Optional<Entry> round) {
-        if (round.isPresent() && stage == Stage.ENTERING) {
-            known = round.get().modRevision();
+    /** Enters the round that a revision has opened. */
+    private void opened(long revision) {
+        if (stage == Stage.ENTERING) {
+            known = revision;
             hasEntered();
         }
         watch();
     }
 
-    /** Follows the whole queue from now on. */
+    /** Watches the whole queue from now on. */
     private void watch() {
         if (!isWatching) {
             isWatching = true;
-            followedWith = ticket;
-            quiet.close();
-            feed.connect();
+            watchedWith = ticket.current();
+            quietWait.close();
+            watch.connect();
         }
     }
 
     private void enter(BarrierState now, Ticket mine) {
+        TimeoutExceededException late = timeout.exceeded();
         if (now.round().has(mine.key())) {
             hasEntered();
             leave(now, mine);
         } else if (!now.has(mine.key())) {
-            ticket = null;
-            join();
+            ticket.forget();
+            if (late == null) {
+                ticket.request();
+            } else {
+                end(late);
+            }
         } else if (late != null) {
             commit(givingUp(now, mine));
         } else if (now.isAsked(mine.key())) {
-            commit(Commit.builder()
-                    .update(mine.key(), Bytes.utf8(context.ownerName()))
-                    .build());
+            commit(Commit.builder().update(mine.key(), ticket.value()).build());
         } else if (Round.parties(now.firstWaiting().key()) != parties) {
             Entry first = now.firstWaiting();
             if (areAlive(List.of(first), now)) {
-                end(new IllegalStateException(printable(barrier + " has " + Round.parties(first.key()) + " parties for "
+                end(new IllegalStateException(printable(this + " has " + Round.parties(first.key()) + " parties for "
                         + BarrierState.owners(List.of(first)) + ", but " + parties
                         + " for this client; use the same number everywhere")));
             }
@@ -457,8 +401,7 @@ final class Party implements Arrival, PersistentWatch.Listener {
 
     private void hasEntered() {
         stage = Stage.WORKING;
-        limit.cancel();
-        late = null;
+        timeout.cancel();
         entered.complete(this);
     }
 
@@ -466,12 +409,13 @@ final class Party implements Arrival, PersistentWatch.Listener {
         if (companions.isEmpty()) {
             companions = now.entered();
         }
+        TimeoutExceededException late = timeout.exceeded();
         boolean isMyRound = now.round().has(mine.key());
         if (isMyRound && now.round().isClosed()) {
             end(null);
         } else if (!isMyRound || now.isBroken()) {
             boolean gaveUp = late != null && !now.has(mine.key());
-            end(gaveUp ? late : new RoundBrokenException(barrier, whoIsLost(now)));
+            end(gaveUp ? late : new RoundBrokenException(toString(), whyBroken(now)));
         } else if (stage == Stage.LEAVING) {
             if (now.isClosedBy(mine.key())) {
                 List<Key> all = now.entered().stream().map(Entry::key).toList();
@@ -480,8 +424,9 @@ final class Party implements Arrival, PersistentWatch.Listener {
             } else if (late != null) {
                 commit(givingUp(now, mine));
             } else if (now.working().stream().anyMatch(each -> each.key().equals(mine.key()))) {
-                Bytes left = BarrierState.left(Bytes.utf8(context.ownerName()));
-                commit(Commit.builder().update(mine.key(), left).build());
+                commit(Commit.builder()
+                        .update(mine.key(), BarrierState.left(ticket.value()))
+                        .build());
             }
         }
     }
@@ -499,7 +444,7 @@ final class Party implements Arrival, PersistentWatch.Listener {
                 .build();
     }
 
-    private String whoIsLost(BarrierState now) {
+    private String whyBroken(BarrierState now) {
         List<Entry> lost =
                 companions.stream().filter(each -> !now.has(each.key())).toList();
         return lost.isEmpty() ? "a party is gone" : "these parties are gone: " + BarrierState.owners(lost);
@@ -512,8 +457,9 @@ final class Party implements Arrival, PersistentWatch.Listener {
     private void commit(Commit step) {
         long before = batches;
         isCommitting = true;
-        context.call(on -> on.commit(step))
-                .whenComplete((done, failure) -> serialExecutor.execute(() -> {
+        var unused = context()
+                .call(on -> on.commit(step))
+                .whenComplete((done, failure) -> serialExecutor().execute(() -> {
                     isCommitting = false;
                     if (batches > before) {
                         act();
@@ -525,26 +471,21 @@ final class Party implements Arrival, PersistentWatch.Listener {
 
     // ---- the end
 
-    private void limitStage(Duration duration, String verb) {
-        Duration farewell = duration.dividedBy(4);
-        Duration wait = duration.minus(farewell.compareTo(LONGEST_FAREWELL) > 0 ? LONGEST_FAREWELL : farewell);
-        limit.set(wait.isNegative() ? Duration.ZERO : wait, () -> {
-            late = new TimeoutExceededException(verb + barrier, duration, whoIsMissing());
-            if (ticket != null) {
-                watch();
-            }
-            act();
-        });
+    private void timedOut() {
+        if (ticket.current() != null) {
+            watch();
+        }
+        act();
     }
 
-    private String whoIsMissing() {
+    private String whyLate() {
         BarrierState now = state;
-        QuorateException cause = obstacle;
+        QuorateException cause = ticket.lastFailure().orElse(watchFailure);
         if (cause != null) {
             return String.valueOf(cause.getMessage());
         }
-        if (now == null || ticket == null) {
-            return ticket == null ? "the backend did not answer" : "not all parties are there";
+        if (now == null || ticket.current() == null) {
+            return ticket.current() == null ? "the backend did not answer" : "not all parties are there";
         }
         if (stage == Stage.ENTERING && now.entered().isEmpty()) {
             int gone = Namesakes.doubtful(now.tickets(), now.tickets()).size();
@@ -555,19 +496,19 @@ final class Party implements Arrival, PersistentWatch.Listener {
                 + BarrierState.owners(stage == Stage.ENTERING ? now.entered() : now.working());
     }
 
-    /** Gives back the ticket, which breaks a round that is not closed. */
+    /** Releases the ticket, which breaks a round that is not closed, and reports the outcome. */
     private void end(@Nullable RuntimeException failure) {
         Stage last = stage;
         if (last == Stage.OVER) {
             return;
         }
         stage = Stage.OVER;
-        registration.close();
-        limit.cancel();
-        retry.cancel();
-        quiet.close();
-        feed.close();
-        giveBack();
+        hasOutcome = !isClosed();
+        timeout.cancel();
+        quietWait.close();
+        watch.close();
+        // The release is sent before the caller can enter again.
+        var unused = CompletableFuture.allOf(ticket.close(), closeAsync());
         if (last == Stage.ENTERING) {
             entered.completeExceptionally(requireNonNull(failure));
         } else if (failure == null) {
@@ -575,18 +516,6 @@ final class Party implements Arrival, PersistentWatch.Listener {
         } else {
             broken.complete(Failures.of(failure));
             left.completeExceptionally(failure);
-        }
-    }
-
-    private void giveBack() {
-        CompletableFuture<List<Ticket>> asked = request;
-        Ticket mine = ticket;
-        Session on = session;
-        if (asked != null) {
-            asked.cancel(false);
-        }
-        if (mine != null && on != null && mine.owner().equals(on.id())) {
-            CompletableFuture<?> unused = on.dequeue(mine);
         }
     }
 }

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 /**
  * The wait of a party that cannot be the last one to arrive, because too few are ahead of it.
  *
- * <p>It watches its own ticket and the value of the queue, but no other party. If all parties followed the whole queue,
+ * <p>It watches its own ticket and the value of the queue, but no other party. If all parties watched the whole queue,
  * each arrival would cost a notification and a reading for each of them. Confined to an executor that runs its tasks
  * one at a time.
  */
@@ -31,7 +31,7 @@ final class QuietWait implements Subscription {
     private boolean isOver;
 
     /**
-     * Creates it.
+     * Creates a wait that {@link #begin} starts.
      *
      * @param onEnd called once: with the value of the queue if that has a round with the ticket, or with nothing if the
      *     party has to look for itself, because its ticket or the session may be gone, or because it is asked for a

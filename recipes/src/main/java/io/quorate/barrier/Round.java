@@ -2,18 +2,19 @@ package io.quorate.barrier;
 
 import io.quorate.Bytes;
 import io.quorate.Key;
+import io.quorate.recipe.Fields;
 import io.quorate.spi.TicketName;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A round of a barrier. It is stored as the value of the barrier's queue: the state, and the names of the tickets, one
- * a line.
+ * A round of a barrier. It is stored as the value of the barrier's queue.
  *
  * @param tickets the names of the tickets that have entered together
  * @param isClosed whether they have left together
@@ -25,6 +26,7 @@ record Round(Set<String> tickets, boolean isClosed) {
 
     private static final String LABEL = "of";
     private static final Pattern PARTIES = Pattern.compile(LABEL + "(\\d{1,3})(n.*)?");
+    private static final String HEADING = "quorate round 1";
     private static final String OPEN = "open";
     private static final String CLOSED = "closed";
 
@@ -37,12 +39,12 @@ record Round(Set<String> tickets, boolean isClosed) {
 
     /** Reads the value of the queue. A value that is none of ours counts as no round. */
     static Round parse(@Nullable Bytes value) {
-        List<String> lines = value == null ? List.of("") : List.of(value.utf8().split("\n", -1));
-        boolean isClosed = lines.get(0).equals(CLOSED);
-        if (!isClosed && !lines.get(0).equals(OPEN)) {
-            return NONE;
-        }
-        return new Round(new LinkedHashSet<>(lines.subList(1, lines.size())), isClosed);
+        return Optional.ofNullable(value)
+                .flatMap(stored -> Fields.parse(HEADING, stored))
+                .map(fields -> new Round(
+                        new LinkedHashSet<>(List.of(fields.get("tickets").split(" ", -1))),
+                        !fields.get("state").equals(OPEN)))
+                .orElse(NONE);
     }
 
     /** Returns the beginning of the label of the tickets of a barrier with this number of parties. */
@@ -84,6 +86,9 @@ record Round(Set<String> tickets, boolean isClosed) {
     }
 
     Bytes format() {
-        return Bytes.utf8((isClosed ? CLOSED : OPEN) + "\n" + String.join("\n", tickets));
+        return new Fields()
+                .put("state", isClosed ? CLOSED : OPEN)
+                .put("tickets", String.join(" ", tickets))
+                .format(HEADING);
     }
 }

@@ -7,7 +7,7 @@ public final class RoundBrokenException extends QuorateException {
 
     private static final long serialVersionUID = 1L;
 
-    /** Creates it from the barrier and the reason. */
+    /** Creates an exception whose message names the barrier and the reason. */
     public RoundBrokenException(String barrier, String reason) {
         super(
                 Outcome.GONE,

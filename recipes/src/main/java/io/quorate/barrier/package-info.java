@@ -1,13 +1,11 @@
 /**
  * Latches and barriers: instances wait until all parts of some work are done, or until all of them are ready.
  *
- * <p>A {@linkplain io.quorate.Quorate#latch latch} opens when each of its parts has been counted down, by any client
- * and at any time. At a {@linkplain io.quorate.Quorate#barrier barrier}, a fixed number of parties wait for each other,
- * begin together, and end together.
+ * <p>A {@linkplain io.quorate.Quorate#countDownLatch latch} opens when each of its parts has been counted down, by any
+ * client and at any time. At a {@linkplain io.quorate.Quorate#barrier barrier}, a fixed number of parties wait for each
+ * other, begin together, and end together.
  *
  * <h2>Implementation</h2>
- *
- * <p>Latches and barriers.
  *
  * <pre>
  *   /latches/NAME/PART       a part that was counted down

@@ -118,7 +118,7 @@ final class SharedNamespaceTest {
                 CuratorFramework curator = curator(port)) {
             curator.create().creatingParentsIfNeeded().forPath("/latches/start/part/foreign");
 
-            assertThatThrownBy(() -> own.latch("start", 2).reset())
+            assertThatThrownBy(() -> own.countDownLatch("start", 2).reset())
                     .matches(Reason.HAS_CHILDREN::isReasonOf, "HAS_CHILDREN");
         }
     }

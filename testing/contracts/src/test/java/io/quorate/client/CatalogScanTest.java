@@ -1,6 +1,4 @@
 package io.quorate.client;
-import io.quorate.value.IdGenerator;
-import io.quorate.value.DistributedAtomicLong;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +9,8 @@ import io.quorate.Quorate;
 import io.quorate.spi.testing.BackendFixture;
 import io.quorate.spi.testing.ModelFixture;
 import io.quorate.testing.RecipeContract;
+import io.quorate.value.DistributedAtomicLong;
+import io.quorate.value.IdGenerator;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -45,8 +45,8 @@ final class CatalogScanTest extends RecipeContract {
     }
 
     private Catalog scan(Quorate client, int limit) {
-        Map<Kind, List<Key>> roots =
-                Map.of(Kind.ATOMIC_LONG, List.of(DistributedAtomicLong.ROOT), Kind.ID_GENERATOR, List.of(IdGenerator.ROOT));
+        Map<Kind, List<Key>> roots = Map.of(
+                Kind.ATOMIC_LONG, List.of(DistributedAtomicLong.ROOT), Kind.ID_GENERATOR, List.of(IdGenerator.ROOT));
         return await(new CatalogScan<>(session(client), roots, limit).run(Catalog::new));
     }
 }

@@ -8,10 +8,10 @@ import io.quorate.barrier.Arrival;
 import io.quorate.barrier.RoundBrokenException;
 import io.quorate.embedded.sim.SimulatedEngine;
 import io.quorate.lease.TicketNote;
+import io.quorate.recipe.Fields;
 import io.quorate.spi.Session;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -128,8 +128,8 @@ final class BarrierWorkload implements Workload {
             if (client.userCode() == RecipeClient.UserCode.FAILS
                     || (!engine.areFaultsOver() && client.random().chance(0.1))) {
                 client.later(200, () -> {
-                    client.trace(() -> "abandons the round");
-                    arrival.abandon();
+                    client.trace(() -> "closes without leaving");
+                    arrival.close();
                     enterLater();
                 });
             } else {
@@ -218,9 +218,9 @@ final class BarrierWorkload implements Workload {
         long now = engine.committedIndex();
         for (Entry version : engine.versionsSince(QUEUE, checked)) {
             if (version.modRevision() > checked && version.value() != null) {
-                List<String> lines = Arrays.asList(version.value().utf8().split("\n", -1));
-                if (lines.get(0).equals("open")) {
-                    opened(lines.subList(1, lines.size()), version.modRevision());
+                Fields round = Fields.parse("quorate round 1", version.value()).orElseThrow();
+                if (round.get("state").equals("open")) {
+                    opened(List.of(round.get("tickets").split(" ", -1)), version.modRevision());
                 } else {
                     closed(rounds.get(rounds.size() - 1));
                 }

@@ -1,7 +1,7 @@
 package io.quorate.embedded.sim.recipes;
 
 import io.quorate.Key;
-import io.quorate.barrier.DistributedLatch;
+import io.quorate.barrier.DistributedCountDownLatch;
 import io.quorate.embedded.sim.SimulatedEngine;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,14 +31,14 @@ final class LatchWorkload implements Workload {
     /** A client with one call at a time. */
     private final class Instance {
         private final RecipeClient client;
-        private final DistributedLatch latch;
+        private final DistributedCountDownLatch latch;
         private final int parts;
         private boolean hasSeenItOpen;
 
         Instance(RecipeClient client) {
             this.client = client;
             this.parts = PARTS.size() - client.release() % 2;
-            this.latch = client.quorate().latch(NAME, parts);
+            this.latch = client.quorate().countDownLatch(NAME, parts);
         }
 
         void act() {

@@ -304,11 +304,11 @@ enum RecipeBug {
     /** A process that has restarted enters together with the ticket of its old session. */
     RESTARTED_PARTY_COUNTS_TWICE(Source.BARRIER_PARTY, "&& areAlive(now.tickets().subList(0, parties), now)", ""),
     /** A client finds a latch open that was reset. */
-    LATCH_IS_READ_FROM_AN_OLD_STATE(Source.LATCH_PARTS, "LiveWatcher.startWithLatest(", "LiveWatcher.start("),
+    LATCH_IS_READ_FROM_AN_OLD_STATE(Source.LATCH_PARTS, "CachingWatcher.startWithLatest(context,", "context.watch("),
     /** A part counts as counted down although the commit has failed. */
     PART_IS_LOST(Source.LATCH_PARTS, "if (cause == null || Reason.KEY_EXISTS.isReasonOf(cause)) {", "if (true) {"),
     /** A party whose session has expired waits without a new ticket. */
-    PARTY_LINES_UP_ONCE(Source.BARRIER_PARTY, "ticket = null; join();", "ticket = null;"),
+    PARTY_LINES_UP_ONCE(Source.BARRIER_PARTY, "if (late == null) { ticket.request(); }", "if (late == null) {}"),
 
     // ---- values and ids
 

@@ -1,7 +1,7 @@
 package io.quorate.samples.barrier;
 
 import io.quorate.Quorate;
-import io.quorate.barrier.DistributedLatch;
+import io.quorate.barrier.DistributedCountDownLatch;
 import io.quorate.samples.support.BackendArgument;
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +26,7 @@ public final class ImportInParts {
     }
 
     private static void run(Quorate quorate) throws InterruptedException {
-        DistributedLatch imported = quorate.latch("import/today", PARTS.size());
+        DistributedCountDownLatch imported = quorate.countDownLatch("import/today", PARTS.size());
         for (String part : PARTS) {
             if (!imported.countedParts().contains(part)) {
                 System.out.println("Imports " + part);

@@ -13,6 +13,7 @@ import io.quorate.Watcher;
 import io.quorate.barrier.Arrival;
 import io.quorate.barrier.DistributedBarrier;
 import io.quorate.barrier.RoundBrokenException;
+import io.quorate.recipe.RecipeState;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
@@ -90,7 +91,7 @@ public abstract class BarrierContract extends RecipeContract {
     }
 
     @Test
-    void partyThatLeavesAloneLearnsWhoHasNotLeft() {
+    void partyThatLeavesAloneLearnsWhichHaveNotLeft() {
         assumeRealTime();
         Arrival first = enterAll().get(0);
 
@@ -117,7 +118,7 @@ public abstract class BarrierContract extends RecipeContract {
                 }
             }
             assertThat(entered.size()).isIn(0, 3);
-            entered.forEach(Arrival::abandon);
+            entered.forEach(Arrival::close);
         }
     }
 
@@ -192,8 +193,6 @@ public abstract class BarrierContract extends RecipeContract {
         assertThatThrownBy(() -> client.barrier(NAME, DistributedBarrier.MAX_PARTIES + 1))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("1 to 100");
-        assertThatThrownBy(() -> client.barrier(NAME, 1).enterAsync(Duration.ZERO))
-                .isInstanceOf(TimeoutExceededException.class);
         await(client.barrier(NAME, 1).enterAsync(Duration.ofSeconds(Long.MAX_VALUE)));
     }
 
@@ -224,29 +223,74 @@ public abstract class BarrierContract extends RecipeContract {
         assertThatThrownBy(() -> await(impatient)).isInstanceOf(TimeoutExceededException.class);
 
         assertThatThrownBy(() -> await(patient)).isInstanceOf(RoundBrokenException.class);
-        eventually(arrivals.get(2)::isBroken, "the party that never leaves is told, too");
+        eventually(arrivals.get(2)::isBroken, "the party that never leaves is notified, too");
         enterAll();
     }
 
     @Test
-    void abandonedRoundIsBrokenForAll() {
+    void closeWithoutLeaveBreaksTheRoundForAll() {
         List<Arrival> arrivals = enterAll();
-        List<String> told = new CopyOnWriteArrayList<>();
+        List<String> notified = new CopyOnWriteArrayList<>();
         arrivals.get(0).onBroken(() -> {
             throw new AssertionError("a user's listener fails");
         });
-        arrivals.get(0).onBroken(() -> told.add("first"));
-        arrivals.get(0).onBroken(() -> told.add("closed")).close();
+        arrivals.get(0).onBroken(() -> notified.add("first"));
+        arrivals.get(0).onBroken(() -> notified.add("closed")).close();
         CompletableFuture<Void> leaving = arrivals.get(1).leaveAsync(LONG);
 
-        arrivals.get(2).abandon();
+        arrivals.get(2).close();
 
         assertThatThrownBy(() -> await(leaving)).isInstanceOf(RoundBrokenException.class);
-        eventually(() -> !told.isEmpty(), "the listener is told");
-        arrivals.get(0).onBroken(() -> told.add("late"));
-        eventually(() -> told.size() == 2, "the late listener is told");
-        assertThat(told).containsExactly("first", "late");
+        eventually(() -> !notified.isEmpty(), "the listener is notified");
+        arrivals.get(0).onBroken(() -> notified.add("late"));
+        eventually(() -> notified.size() == 2, "the late listener is notified");
+        assertThat(notified).containsExactly("first", "late");
         assertThatThrownBy(() -> await(arrivals.get(0).leaveAsync(LONG))).isInstanceOf(RoundBrokenException.class);
+        assertThat(arrivals.get(0).lastFailure()).containsInstanceOf(RoundBrokenException.class);
+        assertThatThrownBy(() -> await(arrivals.get(2).leaveAsync(LONG))).isInstanceOf(IllegalStateException.class);
+    }
+
+    @Test
+    void closeAfterLeaveBreaksNothing() {
+        List<Arrival> arrivals = enterAll();
+        arrivals.stream().map(arrival -> arrival.leaveAsync(LONG)).toList().forEach(this::await);
+
+        arrivals.forEach(arrival -> await(arrival.closeAsync()));
+
+        assertThat(arrivals).noneMatch(Arrival::isBroken).allMatch(arrival -> arrival.state() == RecipeState.CLOSED);
+    }
+
+    @Test
+    void lastPartyEntersAndLeavesWithZeroTimeout() throws InterruptedException {
+        assumeRealTime();
+        Watcher<SortedMap<Key, Entry>> queue = watch();
+        CompletableFuture<Arrival> ana = open("ana").barrier(NAME, 2).enterAsync(LONG);
+        awaitParties(queue, 1);
+        Quorate ben = open("ben");
+
+        Arrival last = ben.barrier(NAME, 2).enter(Duration.ZERO);
+        CompletableFuture<Void> leaving = await(ana).leaveAsync(LONG);
+        eventually(
+                () -> queue.current().values().stream()
+                        .anyMatch(entry -> !entry.key().equals(QUEUE) && entry.modRevision() > entry.createRevision()),
+                "the first party has ended its work");
+        await(session(ben).snapshot(QUEUE));
+        last.leave(Duration.ZERO);
+
+        await(leaving);
+    }
+
+    @Test
+    void zeroTimeoutWaitsForTheBackendButNotForOthers() {
+        Watcher<SortedMap<Key, Entry>> queue = watch();
+        Quorate client = open("ana");
+
+        assertThatThrownBy(() -> await(client.barrier(NAME, 2).enterAsync(Duration.ZERO)))
+                .isInstanceOf(TimeoutExceededException.class)
+                .hasMessageContaining("parties are there");
+        await(await(client.barrier(NAME, 1).enterAsync(Duration.ZERO)).leaveAsync(Duration.ZERO));
+
+        awaitParties(queue, 0);
     }
 
     // ---- faults
@@ -260,7 +304,7 @@ public abstract class BarrierContract extends RecipeContract {
         fixture().expire(session(clients().get(clients().size() - 1)));
 
         assertThatThrownBy(() -> await(leaving)).isInstanceOf(RoundBrokenException.class);
-        eventually(() -> arrivals.stream().allMatch(Arrival::isBroken), "all parties are told");
+        eventually(() -> arrivals.stream().allMatch(Arrival::isBroken), "all parties are notified");
         enterAll();
     }
 
@@ -396,7 +440,7 @@ public abstract class BarrierContract extends RecipeContract {
         List<Arrival> arrivals = enterAll();
         await(clients().get(clients().size() - 1).closeAsync());
 
-        eventually(() -> arrivals.stream().allMatch(Arrival::isBroken), "all parties are told");
+        eventually(() -> arrivals.stream().allMatch(Arrival::isBroken), "all parties are notified");
     }
 
     @Test

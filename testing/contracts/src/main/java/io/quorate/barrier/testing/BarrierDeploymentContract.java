@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.barrier.Arrival;
-import io.quorate.barrier.DistributedLatch;
+import io.quorate.barrier.DistributedCountDownLatch;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
@@ -114,13 +114,13 @@ public abstract class BarrierDeploymentContract extends RecipeContract {
     @Test
     void resetLatchLeavesNothing() {
         Quorate client = open("ana");
-        DistributedLatch first = client.latch("import/eu/1", 1);
-        DistributedLatch second = client.latch("import/eu/2", 1);
+        DistributedCountDownLatch first = client.countDownLatch("import/eu/1", 1);
+        DistributedCountDownLatch second = client.countDownLatch("import/eu/2", 1);
         await(first.countDownAsync("part"));
         await(second.countDownAsync("part"));
 
         await(first.resetAsync());
-        assertThat(await(second.missingAsync())).isZero();
+        assertThat(await(second.getCountAsync())).isZero();
         await(second.resetAsync());
 
         assertThat(children(client, Key.of("/latches"))).isEmpty();
@@ -128,19 +128,19 @@ public abstract class BarrierDeploymentContract extends RecipeContract {
 
     @Test
     void eachReleaseWaitsForItsOwnNumberOfParts() {
-        DistributedLatch before = open("old").latch(NAME, 2);
-        DistributedLatch after = open("new").latch(NAME, 3);
+        DistributedCountDownLatch before = open("old").countDownLatch(NAME, 2);
+        DistributedCountDownLatch after = open("new").countDownLatch(NAME, 3);
         CompletableFuture<Void> open = after.awaitAsync();
         await(before.countDownAsync("part-1"));
         await(before.countDownAsync("part-2"));
 
         await(before.awaitAsync());
-        assertThat(await(after.missingAsync())).isOne();
+        assertThat(await(after.getCountAsync())).isOne();
         assertThat(open).isNotDone();
 
         await(after.countDownAsync("part-3"));
         await(open);
-        assertThat(await(before.missingAsync())).isZero();
+        assertThat(await(before.getCountAsync())).isZero();
     }
 
     private void leaveTogether(List<CompletableFuture<Arrival>> entering) {

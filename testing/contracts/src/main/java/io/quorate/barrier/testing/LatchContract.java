@@ -6,8 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.Quorate;
+import io.quorate.SessionClosedException;
 import io.quorate.TimeoutExceededException;
-import io.quorate.barrier.DistributedLatch;
+import io.quorate.barrier.DistributedCountDownLatch;
 import io.quorate.spi.testing.Fault;
 import io.quorate.testing.RecipeContract;
 import java.time.Duration;
@@ -30,37 +31,37 @@ public abstract class LatchContract extends RecipeContract {
 
     @Test
     void latchOpensWhenAllPartsAreCounted() {
-        DistributedLatch ana = latch("ana", 3);
-        DistributedLatch ben = latch("ben", 3);
+        DistributedCountDownLatch ana = latch("ana", 3);
+        DistributedCountDownLatch ben = latch("ben", 3);
         CompletableFuture<Void> open = latch("waiter", 3).awaitAsync();
 
         await(ana.countDownAsync("part-1"));
         await(ben.countDownAsync("part-2"));
-        assertThat(await(ana.missingAsync())).isOne();
+        assertThat(await(ana.getCountAsync())).isOne();
         assertThat(open).isNotDone();
         await(ben.countDownAsync("part-3"));
 
         await(open);
-        assertThat(await(ana.missingAsync())).isZero();
+        assertThat(await(ana.getCountAsync())).isZero();
         assertThat(await(ana.countedPartsAsync())).containsExactly("part-1", "part-2", "part-3");
         await(ana.awaitAsync());
     }
 
     @Test
     void partCountsOnce() {
-        DistributedLatch ana = latch("ana", 2);
-        DistributedLatch ben = latch("ben", 2);
+        DistributedCountDownLatch ana = latch("ana", 2);
+        DistributedCountDownLatch ben = latch("ben", 2);
         List<CompletableFuture<Void>> counting =
                 List.of(ana.countDownAsync("part-1"), ben.countDownAsync("part-1"), ana.countDownAsync("part-1"));
 
         counting.forEach(this::await);
 
-        assertThat(await(ana.missingAsync())).isOne();
+        assertThat(await(ana.getCountAsync())).isOne();
     }
 
     @Test
     void latchWithOnePartIsAGate() {
-        DistributedLatch gate = latch("ana", 1);
+        DistributedCountDownLatch gate = latch("ana", 1);
         CompletableFuture<Void> first = gate.awaitAsync();
         CompletableFuture<Void> second = latch("ben", 1).awaitAsync();
 
@@ -73,7 +74,7 @@ public abstract class LatchContract extends RecipeContract {
     @Test
     void partsSurviveTheirClient() {
         Quorate client = open("ana");
-        await(client.latch(NAME, 2).countDownAsync("part-1"));
+        await(client.countDownLatch(NAME, 2).countDownAsync("part-1"));
         await(client.closeAsync());
 
         assertThat(await(latch("ana", 2).countedPartsAsync())).containsExactly("part-1");
@@ -82,25 +83,25 @@ public abstract class LatchContract extends RecipeContract {
     @Test
     void badInputIsRefusedBeforeAnythingIsSent() {
         Quorate client = open("ana");
-        DistributedLatch latch = client.latch(NAME, 2);
+        DistributedCountDownLatch latch = client.countDownLatch(NAME, 2);
 
         assertThatThrownBy(() -> latch.countDownAsync("a/b")).isInstanceOf(InvalidKeyException.class);
         assertThatThrownBy(() -> latch.countDownAsync("")).isInstanceOf(InvalidKeyException.class);
-        assertThatThrownBy(() -> client.latch(NAME, 0))
+        assertThatThrownBy(() -> client.countDownLatch(NAME, 0))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("1 to 100");
-        assertThatThrownBy(() -> client.latch(NAME, DistributedLatch.MAX_PARTS + 1))
+        assertThatThrownBy(() -> client.countDownLatch(NAME, DistributedCountDownLatch.MAX_PARTS + 1))
                 .isInstanceOf(IllegalArgumentException.class);
-        assertThat(await(latch.missingAsync())).isEqualTo(2);
+        assertThat(await(latch.getCountAsync())).isEqualTo(2);
     }
 
     // ---- resetting
 
-    /** A client that is told of the reset must not find the latch open, whichever member or server it asks. */
+    /** A client that knows of the reset must not find the latch open, whichever member or server it asks. */
     @Test
     void resetLatchIsClosedForAll() {
-        DistributedLatch ana = latch("ana", 2);
-        DistributedLatch ben = latch("ben", 2);
+        DistributedCountDownLatch ana = latch("ana", 2);
+        DistributedCountDownLatch ben = latch("ben", 2);
         for (int round = 0; round < 3; round++) {
             await(ana.countDownAsync("part-1"));
             await(ana.countDownAsync("part-2"));
@@ -108,7 +109,7 @@ public abstract class LatchContract extends RecipeContract {
             await(ana.resetAsync());
 
             CompletableFuture<Void> open = ben.awaitAsync();
-            assertThat(await(ben.missingAsync())).isEqualTo(2);
+            assertThat(await(ben.getCountAsync())).isEqualTo(2);
             assertThat(open).isNotDone();
 
             await(ben.countDownAsync("part-1"));
@@ -125,8 +126,8 @@ public abstract class LatchContract extends RecipeContract {
 
     @Test
     void resetRemovesMorePartsThanACommitCanDelete() {
-        DistributedLatch latch = latch("ana", 1);
-        CompletableFuture<?>[] counting = new CompletableFuture<?>[DistributedLatch.MAX_PARTS + 50];
+        DistributedCountDownLatch latch = latch("ana", 1);
+        CompletableFuture<?>[] counting = new CompletableFuture<?>[DistributedCountDownLatch.MAX_PARTS + 50];
         for (int i = 0; i < counting.length; i++) {
             counting[i] = latch.countDownAsync("part-" + i);
         }
@@ -143,7 +144,7 @@ public abstract class LatchContract extends RecipeContract {
     void partWithLostReplyIsCounted() {
         fixture().require(Fault.LOSE_REPLY);
         Quorate client = open("ana");
-        DistributedLatch latch = client.latch(NAME, 2);
+        DistributedCountDownLatch latch = client.countDownLatch(NAME, 2);
         await(latch.countDownAsync("part-1"));
         fixture().loseNextReply(session(client));
 
@@ -156,8 +157,8 @@ public abstract class LatchContract extends RecipeContract {
     void waiterSurvivesTheEndOfItsSession() {
         fixture().require(Fault.EXPIRE);
         Quorate client = open("waiter");
-        CompletableFuture<Void> open = client.latch(NAME, 2).awaitAsync();
-        DistributedLatch ana = latch("ana", 2);
+        CompletableFuture<Void> open = client.countDownLatch(NAME, 2).awaitAsync();
+        DistributedCountDownLatch ana = latch("ana", 2);
         await(ana.countDownAsync("part-1"));
 
         fixture().expire(session(client));
@@ -169,13 +170,13 @@ public abstract class LatchContract extends RecipeContract {
     @Test
     void deletedPartIsMissingAgain() {
         fixture().require(Fault.DELETE_RAW);
-        DistributedLatch ana = latch("ana", 2);
+        DistributedCountDownLatch ana = latch("ana", 2);
         await(ana.countDownAsync("part-1"));
         CompletableFuture<Void> open = latch("waiter", 2).awaitAsync();
 
         fixture().deleteRaw(KEY);
         await(ana.countDownAsync("part-2"));
-        assertThat(await(ana.missingAsync())).isOne();
+        assertThat(await(ana.getCountAsync())).isOne();
         assertThat(open).isNotDone();
         await(ana.countDownAsync("part-1"));
 
@@ -185,7 +186,7 @@ public abstract class LatchContract extends RecipeContract {
     @Test
     void latchSurvivesTheDeathOfTheServicesLeader() {
         fixture().require(Fault.KILL_LEADER);
-        DistributedLatch ana = latch("ana", 2);
+        DistributedCountDownLatch ana = latch("ana", 2);
         CompletableFuture<Void> open = latch("waiter", 2).awaitAsync();
         await(ana.countDownAsync("part-1"));
 
@@ -200,7 +201,7 @@ public abstract class LatchContract extends RecipeContract {
     @Test
     void waitingEndsInTimeAndSaysWhy() throws InterruptedException {
         assumeRealTime();
-        DistributedLatch latch = latch("ana", 3);
+        DistributedCountDownLatch latch = latch("ana", 3);
         latch.countDown("part-1");
 
         assertThatThrownBy(() -> latch.await(Duration.ofMillis(100)))
@@ -209,25 +210,40 @@ public abstract class LatchContract extends RecipeContract {
         latch.countDown("part-2");
         latch.countDown("part-3");
         latch.await(Duration.ofSeconds(10));
-        assertThat(latch.missing()).isZero();
+        assertThat(latch.getCount()).isZero();
         latch.reset();
-        assertThat(latch.missing()).isEqualTo(3);
+        assertThat(latch.getCount()).isEqualTo(3);
+    }
+
+    @Test
+    void openLatchPassesWithZeroTimeout() throws InterruptedException {
+        assumeRealTime();
+        DistributedCountDownLatch gate = latch("ana", 1);
+        assertThatThrownBy(() -> gate.await(Duration.ZERO))
+                .isInstanceOf(TimeoutExceededException.class)
+                .hasMessageContaining("1 of 1 parts are missing");
+
+        latch("ben", 1).countDown("open");
+
+        gate.await(Duration.ZERO);
     }
 
     @Test
     void cancelledOrClosedWaiterStops() {
         Quorate client = open("waiter");
-        DistributedLatch latch = client.latch(NAME, 2);
+        DistributedCountDownLatch latch = client.countDownLatch(NAME, 2);
         latch.awaitAsync().cancel(false);
         CompletableFuture<Void> open = latch.awaitAsync();
 
         await(client.closeAsync());
 
-        assertThatThrownBy(() -> await(open)).hasMessageContaining("closed");
+        assertThatThrownBy(() -> await(open)).isInstanceOf(SessionClosedException.class);
+        CompletableFuture<Void> late = latch.awaitAsync();
+        assertThatThrownBy(() -> await(late)).isInstanceOf(SessionClosedException.class);
         assertThatThrownBy(() -> await(latch.countDownAsync("part-1"))).hasMessageContaining("closed");
     }
 
-    private DistributedLatch latch(String owner, int parts) {
-        return open(owner).latch(NAME, parts);
+    private DistributedCountDownLatch latch(String owner, int parts) {
+        return open(owner).countDownLatch(NAME, parts);
     }
 }

@@ -81,7 +81,7 @@ public abstract class CatalogContract extends RecipeContract {
                 .start(client);
         CompletableFuture<Arrival> arrival = client.barrier("shop/barrier", 2).enterAsync(LONG);
         await(client.taskQueue("shop/task_queue").putAsync(Bytes.EMPTY));
-        await(client.latch("shop/latch", 2).countDownAsync("part"));
+        await(client.countDownLatch("shop/latch", 2).countDownAsync("part"));
         await(client.atomicLong("shop/atomic_long").addAndGetAsync(1));
         await(client.atomicValue("shop/atomic_value", ValueCodec.text(), "").updateAndGetAsync(value -> "x"));
         await(client.idGenerator("shop/id_generator").nextAsync());

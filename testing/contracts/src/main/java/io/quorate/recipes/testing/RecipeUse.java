@@ -305,9 +305,9 @@ record RecipeUse(String label, Promise promise, Rival rival, Call call) {
     }
 
     private static CompletableFuture<Void> countDown(Quorate client, String name) {
-        return client.latch(name, 1)
+        return client.countDownLatch(name, 1)
                 .countDownAsync("part")
-                .thenCompose(counted -> client.latch(name, 1).awaitAsync());
+                .thenCompose(counted -> client.countDownLatch(name, 1).awaitAsync());
     }
 
     private static CompletableFuture<String> appendToValue(Quorate client, String name) {

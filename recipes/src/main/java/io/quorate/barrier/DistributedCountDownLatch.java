@@ -2,8 +2,11 @@ package io.quorate.barrier;
 
 import io.quorate.BackendUnavailableException;
 import io.quorate.InvalidKeyException;
+import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
+import io.quorate.SessionClosedException;
 import io.quorate.TimeoutExceededException;
+import io.quorate.recipe.RecipeHost;
 import java.time.Duration;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
@@ -17,10 +20,24 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Safe for use by many threads. Blocking methods throw {@link IllegalStateException} on an event loop.
  */
-public interface DistributedLatch {
+public interface DistributedCountDownLatch {
 
     /** The most parts that a latch can have. One commit then resets it. */
     int MAX_PARTS = 100;
+
+    /** The key above all latches. */
+    Key ROOT = Key.of("/latches");
+
+    /**
+     * Returns the latch of the given name, which all clients on the same backend and namespace share.
+     *
+     * @param parts how many parts open the latch, 1 to {@value #MAX_PARTS}; the same for all clients
+     * @throws IllegalArgumentException if the number of parts is out of its range
+     * @throws SessionClosedException if the client is closed
+     */
+    static DistributedCountDownLatch of(RecipeHost host, String name, int parts) {
+        return new EntryLatch(host.context(), name, parts);
+    }
 
     /** Returns the name of the latch. */
     String name();
@@ -46,15 +63,17 @@ public interface DistributedLatch {
      * Waits until all parts have been counted, at most for the given time. Returns at once if they have been. Reset the
      * latch only when no client waits any more: one that is late finds it closed.
      *
+     * @param timeout how long to wait, including the round trips to the backend. If it is below 100 milliseconds, the
+     *     first read may take up to the operation timeout, so that an open latch also passes with a timeout of zero
      * @throws TimeoutExceededException if the time is over; the message says how many parts are missing
-     * @throws IllegalStateException if the client is closed
+     * @throws SessionClosedException if the client is closed
      * @throws InterruptedException if the thread is interrupted while it waits
      */
-    void await(Duration atMost) throws InterruptedException;
+    void await(Duration timeout) throws InterruptedException;
 
     /**
      * Returns a future that completes on the callback executor when all parts have been counted, and fails with
-     * {@link IllegalStateException} if the client is closed. Cancelling it stops the waiting.
+     * {@link SessionClosedException} if the client is closed. Cancelling it stops the waiting.
      */
     CompletableFuture<Void> awaitAsync();
 
@@ -65,12 +84,12 @@ public interface DistributedLatch {
      * @throws TimeoutExceededException if the backend did not answer within the operation timeout
      * @throws InterruptedException if the thread is interrupted while it waits for the answer
      */
-    int missing() throws InterruptedException;
+    int getCount() throws InterruptedException;
 
     /** Reads how many parts have not been counted. The future completes on the callback executor. */
-    CompletableFuture<Integer> missingAsync();
+    CompletableFuture<Integer> getCountAsync();
 
-    /** Returns the names of the parts that have been counted. Fails as {@link #missing()} does. */
+    /** Returns the names of the parts that have been counted. Fails as {@link #getCount()} does. */
     SortedSet<String> countedParts() throws InterruptedException;
 
     /** Reads the names of the parts that have been counted. The future completes on the callback executor. */
@@ -81,7 +100,7 @@ public interface DistributedLatch {
      * operation timeout.
      *
      * @throws BackendUnavailableException if no session could be opened
-     * @throws OutcomeUnknownException if there was no confirmation; read {@link #missing()} before you try again
+     * @throws OutcomeUnknownException if there was no confirmation; read {@link #getCount()} before you try again
      * @throws InterruptedException if the thread is interrupted while it waits; the latch may have been reset
      */
     void reset() throws InterruptedException;
