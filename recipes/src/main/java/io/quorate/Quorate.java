@@ -37,11 +37,6 @@ import io.quorate.lease.LockLease;
 import io.quorate.lock.DistributedLock;
 import io.quorate.lock.DistributedReadWriteLock;
 import io.quorate.lock.DistributedSemaphore;
-import io.quorate.lock.LockOptions;
-import io.quorate.lock.QueueLock;
-import io.quorate.lock.QueueReadWriteLock;
-import io.quorate.lock.QueueSemaphore;
-import io.quorate.lock.SemaphoreOptions;
 import io.quorate.queue.TaskKeys;
 import io.quorate.queue.TaskQueue;
 import io.quorate.queue.TaskQueueOptions;
@@ -143,15 +138,10 @@ public final class Quorate implements RecipeHost, AutoCloseable {
 
     /**
      * Returns the lock of the given name, with default options. All clients that use the same name on the same backend
-     * and namespace compete for the same lock.
+     * and namespace compete for the same lock. {@link DistributedLock#builder} has the options.
      */
     public DistributedLock lock(String name) {
-        return lock(name, LockOptions.builder().build());
-    }
-
-    /** Returns the lock of the given name. */
-    public DistributedLock lock(String name, LockOptions options) {
-        return new QueueLock(context, name, context.key(DistributedLock.ROOT, name), options);
+        return DistributedLock.builder(name).build(this);
     }
 
     /**
@@ -178,52 +168,31 @@ public final class Quorate implements RecipeHost, AutoCloseable {
         return breakers.get(name, options);
     }
 
-    /** Returns the lock for reading and writing of the given name, with default options. */
+    /**
+     * Returns the read-write lock of the given name, with default options. {@link DistributedReadWriteLock#builder} has
+     * the others.
+     */
     public DistributedReadWriteLock readWriteLock(String name) {
-        return readWriteLock(name, LockOptions.builder().build());
-    }
-
-    /** Returns the lock for reading and writing of the given name. */
-    public DistributedReadWriteLock readWriteLock(String name, LockOptions options) {
-        return new QueueReadWriteLock(context, name, context.key(DistributedReadWriteLock.ROOT, name), options);
+        return DistributedReadWriteLock.builder(name).build(this);
     }
 
     /**
      * Returns the semaphore of the given name, with default options: one permit, unless another number is stored. The
-     * first acquisition stores this number for all clients.
+     * first acquisition stores this number for all clients. {@link DistributedSemaphore#builder} sets another one.
      */
     public DistributedSemaphore semaphore(String name) {
-        return semaphore(name, SemaphoreOptions.builder().build());
-    }
-
-    /** Returns the semaphore of the given name. */
-    public DistributedSemaphore semaphore(String name, SemaphoreOptions options) {
-        return new QueueSemaphore(
-                context,
-                name,
-                context.key(DistributedSemaphore.ROOT, name),
-                RecipeKeys.of(DistributedSemaphore.PERMITS_ROOT, name),
-                options);
+        return DistributedSemaphore.builder(name).build(this);
     }
 
     /**
-     * Returns the locks of the given names as one, with default options.
+     * Returns the locks of the given names as one, with default options. {@link DistributedLock#multiBuilder} has the
+     * others.
      *
      * @param names the names of locks as for {@link #lock(String)}, at least one, in any order
      * @throws IllegalArgumentException if there is no name, or the same twice
      */
     public Acquirable<LockLease> multiLock(Collection<String> names) {
-        return multiLock(names, LockOptions.builder().build());
-    }
-
-    /**
-     * Returns the locks of the given names as one.
-     *
-     * @param names the names of locks as for {@link #lock(String)}, at least one, in any order
-     * @throws IllegalArgumentException if there is no name, or the same twice
-     */
-    public Acquirable<LockLease> multiLock(Collection<String> names, LockOptions options) {
-        return QueueLock.all(context, names, name -> context.key(DistributedLock.ROOT, name), options);
+        return DistributedLock.multiBuilder(names).build(this);
     }
 
     /**

@@ -12,7 +12,7 @@ import io.quorate.Quorate;
 import io.quorate.lease.FencingGate;
 import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.lease.LockLease;
-import io.quorate.lock.LockOptions;
+import io.quorate.lock.DistributedLock;
 import io.quorate.remote.testing.ZooKeeperProxy;
 import io.quorate.remote.testing.ZooKeeperServers;
 import java.time.Duration;
@@ -73,9 +73,9 @@ final class LockExpiryTest {
     private void holderIsLostBeforeTheGrant(SuspensionPolicy policy, Runnable fault) throws Exception {
         try (Quorate a = client(proxy.connectString(), SESSION);
                 Quorate b = client(servers.connectString(), Duration.ofSeconds(20))) {
-            LockLease stale = a.lock(
-                            "ledger",
-                            LockOptions.builder().suspensionPolicy(policy).build())
+            LockLease stale = DistributedLock.builder("ledger")
+                    .suspensionPolicy(policy)
+                    .build(a)
                     .acquire(LIMIT);
             CompletableFuture<Long> grantedAt = new CompletableFuture<>();
             CompletableFuture<LockLease> next = b.lock("ledger").acquireAsync();

@@ -1,14 +1,19 @@
 package io.quorate.lock;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.Key;
 import io.quorate.Watcher;
 import io.quorate.lease.Acquirable;
 import io.quorate.lease.Contended;
 import io.quorate.lease.GrantRule;
+import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.lease.LockLease;
 import io.quorate.lease.QueueView;
 import io.quorate.lease.WaitQueue;
 import io.quorate.recipe.RecipeHost;
+import java.util.Collection;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.locks.Lock;
 
@@ -23,6 +28,20 @@ public interface DistributedLock extends Acquirable<LockLease>, Contended {
 
     /** The key above the queues of all locks. */
     Key ROOT = Key.of("/locks");
+
+    /** Returns a builder of the lock of a name. All clients on the same backend and namespace share it. */
+    static Builder builder(String name) {
+        return new Builder(name);
+    }
+
+    /**
+     * Returns a builder of several locks that are acquired as one. Such acquisitions cannot deadlock with each other.
+     *
+     * @param names the names of locks, at least one, in any order
+     */
+    static MultiBuilder multiBuilder(Collection<String> names) {
+        return new MultiBuilder(names);
+    }
 
     /** Watches the holders and waiters of all locks, by their names. For tools. */
     static Watcher<SortedMap<String, QueueView>> watchAll(RecipeHost host) {
@@ -39,4 +58,63 @@ public interface DistributedLock extends Acquirable<LockLease>, Contended {
      * fencing and guarded writes.
      */
     Lock asJavaLock();
+
+    /** Builds a lock. Reusable, but not thread-safe. */
+    final class Builder {
+
+        private final String name;
+        private SuspensionPolicy suspensionPolicy = SuspensionPolicy.UNTIL_DEADLINE;
+
+        private Builder(String name) {
+            this.name = requireNonNull(name, "name");
+        }
+
+        /**
+         * Sets what a lease does while its session has no connection. By default it is held until its proven deadline.
+         */
+        public Builder suspensionPolicy(SuspensionPolicy value) {
+            this.suspensionPolicy = requireNonNull(value, "suspensionPolicy");
+            return this;
+        }
+
+        /**
+         * Returns the lock. Sends no request.
+         *
+         * @throws io.quorate.InvalidKeyException if the name breaks the grammar of keys
+         * @throws io.quorate.SessionClosedException if the client is closed
+         */
+        public DistributedLock build(RecipeHost host) {
+            return new QueueLock(host.context(), name, suspensionPolicy);
+        }
+    }
+
+    /** Builds several locks as one. Reusable, but not thread-safe. */
+    final class MultiBuilder {
+
+        private final List<String> names;
+        private SuspensionPolicy suspensionPolicy = SuspensionPolicy.UNTIL_DEADLINE;
+
+        private MultiBuilder(Collection<String> names) {
+            this.names = List.copyOf(names);
+        }
+
+        /**
+         * Sets what a lease does while its session has no connection. By default it is held until its proven deadline.
+         */
+        public MultiBuilder suspensionPolicy(SuspensionPolicy value) {
+            this.suspensionPolicy = requireNonNull(value, "suspensionPolicy");
+            return this;
+        }
+
+        /**
+         * Returns the locks. Sends no request.
+         *
+         * @throws io.quorate.InvalidKeyException if a name breaks the grammar of keys
+         * @throws IllegalArgumentException if there is no name, or the same twice
+         * @throws io.quorate.SessionClosedException if the client is closed
+         */
+        public Acquirable<LockLease> build(RecipeHost host) {
+            return QueueLock.all(host.context(), names, suspensionPolicy);
+        }
+    }
 }

@@ -1,11 +1,14 @@
 package io.quorate.lock;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.Guard;
 import io.quorate.Key;
 import io.quorate.TimeoutExceededException;
 import io.quorate.Watcher;
 import io.quorate.lease.Acquirable;
 import io.quorate.lease.Contended;
+import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.lease.LockLease;
 import io.quorate.lease.QueueView;
 import io.quorate.lease.WaitQueue;
@@ -37,6 +40,11 @@ public interface DistributedReadWriteLock extends Contended {
 
     /** The key above the queues of all read-write locks. */
     Key ROOT = Key.of("/read-write-locks");
+
+    /** Returns a builder of the read-write lock of a name. All clients on the same backend and namespace share it. */
+    static Builder builder(String name) {
+        return new Builder(name);
+    }
 
     /** Watches the holders and waiters of all read-write locks, by their names. For tools. */
     static Watcher<SortedMap<String, QueueView>> watchAll(RecipeHost host) {
@@ -82,5 +90,34 @@ public interface DistributedReadWriteLock extends Contended {
          * client; if it fails, or is completed by other means, the lock is given back. See {@link #downgrade()}.
          */
         CompletableFuture<LockLease> downgradeAsync();
+    }
+
+    /** Builds a read-write lock. Reusable, but not thread-safe. */
+    final class Builder {
+
+        private final String name;
+        private SuspensionPolicy suspensionPolicy = SuspensionPolicy.UNTIL_DEADLINE;
+
+        private Builder(String name) {
+            this.name = requireNonNull(name, "name");
+        }
+
+        /**
+         * Sets what a lease does while its session has no connection. By default it is held until its proven deadline.
+         */
+        public Builder suspensionPolicy(SuspensionPolicy value) {
+            this.suspensionPolicy = requireNonNull(value, "suspensionPolicy");
+            return this;
+        }
+
+        /**
+         * Returns the lock. Sends no request.
+         *
+         * @throws io.quorate.InvalidKeyException if the name breaks the grammar of keys
+         * @throws io.quorate.SessionClosedException if the client is closed
+         */
+        public DistributedReadWriteLock build(RecipeHost host) {
+            return new QueueReadWriteLock(host.context(), name, suspensionPolicy);
+        }
     }
 }

@@ -1,10 +1,13 @@
 package io.quorate.lock;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.Key;
 import io.quorate.TimeoutExceededException;
 import io.quorate.Watcher;
 import io.quorate.lease.Acquirable;
 import io.quorate.lease.Contended;
+import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.lease.LockLease;
 import io.quorate.lease.QueueView;
 import io.quorate.lease.WaitQueue;
@@ -17,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>An acquisition is one entry in the queue and one round trip, for any number of permits. It succeeds when it fits
  * into the semaphore together with everything ahead of it. No acquisition overtakes a larger one, and none holds some
- * of its permits while it waits for the others. Acquiring through this interface takes one permit; {@link #weighing}
+ * of its permits while it waits for the others. Acquiring through this interface takes one permit; {@link #withPermits}
  * takes more.
  *
  * <p><b>The number of permits</b> is stored in the backend and can change while the semaphore is in use. If it rises,
@@ -43,6 +46,11 @@ public interface DistributedSemaphore extends Acquirable<LockLease>, Contended {
     /** The key above the numbers of permits of all semaphores. */
     Key PERMITS_ROOT = Key.of("/semaphores/permits");
 
+    /** Returns a builder of the semaphore of a name. All clients on the same backend and namespace share it. */
+    static Builder builder(String name) {
+        return new Builder(name);
+    }
+
     /** Watches the holders and waiters of all semaphores, by their names. For tools. */
     static Watcher<SortedMap<String, QueueView>> watchAll(RecipeHost host) {
         return WaitQueue.watchAll(host, ROOT, PERMITS_ROOT, new SemaphoreRule("semaphore"));
@@ -54,12 +62,11 @@ public interface DistributedSemaphore extends Acquirable<LockLease>, Contended {
      * @param permits at least 1
      * @throws IllegalArgumentException if it is less
      */
-    Acquirable<LockLease> weighing(int permits);
+    Acquirable<LockLease> withPermits(int permits);
 
     /**
      * Returns the number of permits there are in all. As long as none is stored, it is the
-     * {@linkplain SemaphoreOptions#initialPermits() initial number} of this very object, and others may see another
-     * one.
+     * {@linkplain Builder#initialPermits initial number} of this very object, and others may see another one.
      *
      * @throws InterruptedException if the thread is interrupted while it waits for the answer
      * @throws TimeoutExceededException if the backend did not answer within the operation timeout of the client
@@ -106,4 +113,46 @@ public interface DistributedSemaphore extends Acquirable<LockLease>, Contended {
 
     /** Sets the number of permits if it has the expected value, without blocking. See {@link #compareAndSetPermits}. */
     CompletableFuture<Boolean> compareAndSetPermitsAsync(int expected, int permits);
+
+    /** Builds a semaphore. Reusable, but not thread-safe. */
+    final class Builder {
+
+        private final String name;
+        private int initialPermits = 1;
+        private SuspensionPolicy suspensionPolicy = SuspensionPolicy.UNTIL_DEADLINE;
+
+        private Builder(String name) {
+            this.name = requireNonNull(name, "name");
+        }
+
+        /**
+         * Sets the number of permits until {@link DistributedSemaphore#setPermits} changes it. The default is 1. The
+         * first client that acquires stores it in the backend, and later values are ignored.
+         *
+         * @throws IllegalArgumentException if it is negative
+         */
+        public Builder initialPermits(int value) {
+            QueueSemaphore.refuseNegative(value);
+            this.initialPermits = value;
+            return this;
+        }
+
+        /**
+         * Sets what a lease does while its session has no connection. By default it is held until its proven deadline.
+         */
+        public Builder suspensionPolicy(SuspensionPolicy value) {
+            this.suspensionPolicy = requireNonNull(value, "suspensionPolicy");
+            return this;
+        }
+
+        /**
+         * Returns the semaphore. Sends no request.
+         *
+         * @throws io.quorate.InvalidKeyException if the name breaks the grammar of keys
+         * @throws io.quorate.SessionClosedException if the client is closed
+         */
+        public DistributedSemaphore build(RecipeHost host) {
+            return new QueueSemaphore(host.context(), name, initialPermits, suspensionPolicy);
+        }
+    }
 }

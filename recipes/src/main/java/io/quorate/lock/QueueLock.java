@@ -4,6 +4,7 @@ import static io.quorate.internal.Printable.printable;
 
 import io.quorate.Key;
 import io.quorate.lease.Acquirable;
+import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.lease.LockLease;
 import io.quorate.lease.WaitQueue;
 import io.quorate.recipe.RecipeContext;
@@ -13,26 +14,25 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.locks.Lock;
-import java.util.function.Function;
 
 /** A lock whose holder is the first ticket of a queue. */
-public final class QueueLock extends WaitQueue implements DistributedLock {
+final class QueueLock extends WaitQueue implements DistributedLock {
 
     private final RecipeContext context;
 
-    public QueueLock(RecipeContext context, String name, Key queue, LockOptions options) {
+    QueueLock(RecipeContext context, String name, SuspensionPolicy policy) {
         super(
-                WaitQueue.builder(name, queue)
+                WaitQueue.builder(name, context.key(ROOT, name))
                         .description("lock '" + name + "'")
-                        .suspensionPolicy(options.suspensionPolicy()),
+                        .suspensionPolicy(policy),
                 context);
         this.context = context;
     }
 
-    public static Acquirable<LockLease> all(
-            RecipeContext context, Collection<String> names, Function<String, Key> queueOf, LockOptions options) {
+    /** Returns several locks as one, whose tickets one commit takes. */
+    static Acquirable<LockLease> all(RecipeContext context, Collection<String> names, SuspensionPolicy policy) {
         SortedMap<String, Key> queues = new TreeMap<>();
-        names.forEach(name -> queues.put(name, queueOf.apply(name)));
+        names.forEach(name -> queues.put(name, context.key(ROOT, name)));
         if (queues.isEmpty() || new HashSet<>(queues.values()).size() != names.size()) {
             throw new IllegalArgumentException(
                     printable("a multi-lock has different names, at least one, not " + names));
@@ -40,7 +40,7 @@ public final class QueueLock extends WaitQueue implements DistributedLock {
         List<Key> keys = List.copyOf(queues.values());
         return WaitQueue.builder(String.join(" ", queues.keySet()), keys.get(0))
                 .description("locks " + queues.keySet())
-                .suspensionPolicy(options.suspensionPolicy())
+                .suspensionPolicy(policy)
                 .build(context)
                 .togetherWith(keys.subList(1, keys.size()));
     }

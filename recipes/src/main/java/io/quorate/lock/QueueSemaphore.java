@@ -2,23 +2,24 @@ package io.quorate.lock;
 
 import static io.quorate.internal.Printable.printable;
 
-import io.quorate.Commit;
 import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.lease.Acquirable;
 import io.quorate.lease.Contender;
+import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.lease.LockLease;
 import io.quorate.lease.QueueView;
 import io.quorate.lease.WaitQueue;
-import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.RecipeKeys;
+import io.quorate.recipe.Update;
 import io.quorate.spi.Read;
-import io.quorate.spi.Session;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
 /** A semaphore whose holders are the first tickets of a queue, as many as fit into the permits. */
-public final class QueueSemaphore extends WaitQueue implements DistributedSemaphore {
+final class QueueSemaphore extends WaitQueue implements DistributedSemaphore {
 
     private static final String READ_FIRST = "read them before retrying";
 
@@ -26,24 +27,18 @@ public final class QueueSemaphore extends WaitQueue implements DistributedSemaph
     private final Key permitsKey;
     private final int initialPermits;
 
-    /**
-     * Creates the semaphore of the given name.
-     *
-     * @param queue where its tickets are
-     * @param permits where the number of permits is stored
-     */
-    public QueueSemaphore(RecipeContext context, String name, Key queue, Key permits, SemaphoreOptions options) {
+    QueueSemaphore(RecipeContext context, String name, int initialPermits, SuspensionPolicy policy) {
         super(
-                WaitQueue.builder(name, queue)
+                WaitQueue.builder(name, context.key(ROOT, name))
                         .description(describe(name))
                         .rule(new SemaphoreRule(describe(name)))
                         .label(SemaphoreRule.label(1))
-                        .setting(permits, SemaphoreRule.setting(options.initialPermits()))
-                        .suspensionPolicy(options.suspensionPolicy()),
+                        .setting(RecipeKeys.of(PERMITS_ROOT, name), SemaphoreRule.setting(initialPermits))
+                        .suspensionPolicy(policy),
                 context);
         this.context = context;
-        this.permitsKey = permits;
-        this.initialPermits = options.initialPermits();
+        this.permitsKey = RecipeKeys.of(PERMITS_ROOT, name);
+        this.initialPermits = initialPermits;
     }
 
     private static String describe(String name) {
@@ -51,11 +46,11 @@ public final class QueueSemaphore extends WaitQueue implements DistributedSemaph
     }
 
     @Override
-    public Acquirable<LockLease> weighing(int weight) {
-        if (weight < 1) {
-            throw new IllegalArgumentException("at least 1 permit is taken, not " + weight);
+    public Acquirable<LockLease> withPermits(int permits) {
+        if (permits < 1) {
+            throw new IllegalArgumentException("an acquisition takes at least 1 permit, not " + permits);
         }
-        return withLabel(SemaphoreRule.label(weight));
+        return withLabel(SemaphoreRule.label(permits));
     }
 
     @Override
@@ -77,7 +72,7 @@ public final class QueueSemaphore extends WaitQueue implements DistributedSemaph
                 ? initialPermits
                 : SemaphoreRule.storedPermits(found.get())
                         .orElseThrow(() -> new IllegalStateException(printable(
-                                "what is stored at " + permitsKey + " is not a number of permits; set them again")));
+                                "the value of " + permitsKey + " is not a number of permits; set them again")));
     }
 
     @Override
@@ -107,51 +102,39 @@ public final class QueueSemaphore extends WaitQueue implements DistributedSemaph
     @Override
     public void setPermits(int permits) throws InterruptedException {
         refuseNegative(permits);
-        context.awaitChange("setting the permits of " + this, READ_FIRST, () -> changing(Optional.empty(), permits));
+        context.awaitChange("setting the permits of " + this, READ_FIRST, () -> changing(OptionalInt.empty(), permits));
     }
 
     @Override
     public CompletableFuture<Void> setPermitsAsync(int permits) {
         refuseNegative(permits);
-        return context.onCallbackExecutor(changing(Optional.empty(), permits).thenAccept(done -> {}));
+        return context.onCallbackExecutor(changing(OptionalInt.empty(), permits).thenAccept(done -> {}));
     }
 
     @Override
     public boolean compareAndSetPermits(int expected, int permits) throws InterruptedException {
         refuseNegative(permits);
         return context.awaitChange(
-                "setting the permits of " + this, READ_FIRST, () -> changing(Optional.of(expected), permits));
+                "setting the permits of " + this, READ_FIRST, () -> changing(OptionalInt.of(expected), permits));
     }
 
     @Override
     public CompletableFuture<Boolean> compareAndSetPermitsAsync(int expected, int permits) {
         refuseNegative(permits);
-        return context.onCallbackExecutor(changing(Optional.of(expected), permits));
+        return context.onCallbackExecutor(changing(OptionalInt.of(expected), permits));
     }
 
-    private CompletableFuture<Boolean> changing(Optional<Integer> expected, int permits) {
-        return context.call(session -> change(session, expected, permits));
+    private CompletableFuture<Boolean> changing(OptionalInt expected, int permits) {
+        return context.update(
+                permitsKey,
+                found -> expected.isPresent() && expected.getAsInt() != permits(found)
+                        ? Update.keep(false)
+                        : Update.put(SemaphoreRule.setting(permits), true));
     }
 
-    private static void refuseNegative(int permits) {
+    static void refuseNegative(int permits) {
         if (permits < 0) {
             throw new IllegalArgumentException("the permits must not be negative, but are " + permits);
         }
-    }
-
-    /** Compares and sets the permits. Repeats it if another client has changed them in between. */
-    private CompletableFuture<Boolean> change(Session session, Optional<Integer> expected, int permits) {
-        return session.get(permitsKey, Read.LATEST).thenCompose(found -> {
-            if (expected.isPresent() && expected.get() != permits(found)) {
-                return CompletableFuture.completedFuture(false);
-            }
-            Commit.Builder commit = Commit.builder();
-            found.ifPresentOrElse(
-                    read -> commit.update(read, SemaphoreRule.setting(permits)),
-                    () -> commit.create(permitsKey, SemaphoreRule.setting(permits)));
-            return session.commit(commit.build())
-                    .thenApply(done -> true)
-                    .exceptionallyCompose(Failures.ifOutdated(() -> change(session, expected, permits)));
-        });
     }
 }

@@ -9,7 +9,7 @@ import io.quorate.Quorate;
 import io.quorate.lease.Acquirable;
 import io.quorate.lease.LockLease;
 import io.quorate.lock.DistributedReadWriteLock.WriteLease;
-import io.quorate.lock.SemaphoreOptions;
+import io.quorate.lock.DistributedSemaphore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -81,10 +81,10 @@ class RecipeRoundTripsTest {
         Counts curatorWriting =
                 curatorProxy.measure(() -> curatorWrite.writeLock().acquire());
 
-        SemaphoreOptions ten = SemaphoreOptions.builder().initialPermits(10).build();
-        client.semaphore("s", ten).acquire().closeAsync().get(10, TimeUnit.SECONDS);
-        Counts permits = proxy.measure(
-                () -> leases.add(client.semaphore("s", ten).weighing(5).acquire()));
+        DistributedSemaphore ten =
+                DistributedSemaphore.builder("s").initialPermits(10).build(client);
+        ten.acquire().closeAsync().get(10, TimeUnit.SECONDS);
+        Counts permits = proxy.measure(() -> leases.add(ten.withPermits(5).acquire()));
         InterProcessSemaphoreV2 curatorSemaphore = new InterProcessSemaphoreV2(curator, "/curator/s", 10);
         curatorSemaphore.returnLease(curatorSemaphore.acquire());
         Counts curatorPermits = curatorProxy.measure(() -> curatorSemaphore.acquire(5));
@@ -166,8 +166,7 @@ class RecipeRoundTripsTest {
                 case LOCK -> client.lock("l");
                 case WRITE_LOCK -> client.readWriteLock("l").writeLock();
                 case SEMAPHORE ->
-                    client.semaphore(
-                            "l", SemaphoreOptions.builder().initialPermits(1).build());
+                    DistributedSemaphore.builder("l").initialPermits(1).build(client);
             };
         }
 

@@ -10,7 +10,7 @@ import io.quorate.config.ConfigEntries;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.lease.LockLease;
-import io.quorate.lock.SemaphoreOptions;
+import io.quorate.lock.DistributedSemaphore;
 import io.quorate.spi.Session;
 import io.quorate.spi.Ticket;
 import io.quorate.spi.TicketName;
@@ -54,9 +54,11 @@ public abstract class QueueIsolationContract extends RecipeContract {
         SEMAPHORE {
             @Override
             CompletableFuture<Optional<LockLease>> take(Quorate client, String name) {
-                SemaphoreOptions options =
-                        SemaphoreOptions.builder().initialPermits(5).build();
-                return client.semaphore(name, options).weighing(3).tryAcquireAsync();
+                return DistributedSemaphore.builder(name)
+                        .initialPermits(5)
+                        .build(client)
+                        .withPermits(3)
+                        .tryAcquireAsync();
             }
         };
 

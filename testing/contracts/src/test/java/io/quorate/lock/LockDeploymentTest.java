@@ -65,7 +65,7 @@ final class LockDeploymentTest extends RecipeContract {
         assertThat(await(next.permitsAsync())).isEqualTo(1);
         assertThat(await(next.compareAndSetPermitsAsync(1, 3))).isTrue();
 
-        assertThat(await(next.weighing(3).tryAcquireAsync())).isPresent();
+        assertThat(await(next.withPermits(3).tryAcquireAsync())).isPresent();
     }
 
     @Test
@@ -116,7 +116,6 @@ final class LockDeploymentTest extends RecipeContract {
     }
 
     private static DistributedSemaphore semaphore(Quorate client, int initialPermits) {
-        return client.semaphore(
-                NAME, SemaphoreOptions.builder().initialPermits(initialPermits).build());
+        return DistributedSemaphore.builder(NAME).initialPermits(initialPermits).build(client);
     }
 }

@@ -151,20 +151,22 @@ final class LockSimulation {
 
     private User newUser(Quorate client) {
         SuspensionPolicy policy = random.nextBoolean() ? SuspensionPolicy.FAIL_FAST : SuspensionPolicy.UNTIL_DEADLINE;
-        LockOptions options = LockOptions.builder().suspensionPolicy(policy).build();
         return switch (kind) {
-            case EXCLUSIVE -> new User(client.lock(NAME, options), PERMITS);
+            case EXCLUSIVE ->
+                new User(DistributedLock.builder(NAME).suspensionPolicy(policy).build(client), PERMITS);
             case READ_WRITE -> {
-                DistributedReadWriteLock lock = client.readWriteLock(NAME, options);
+                DistributedReadWriteLock lock = DistributedReadWriteLock.builder(NAME)
+                        .suspensionPolicy(policy)
+                        .build(client);
                 yield random.nextBoolean() ? new User(lock.writeLock(), PERMITS) : new User(lock.readLock(), 0);
             }
             case SEMAPHORE -> {
                 int weight = 1 + random.nextInt(2);
-                SemaphoreOptions permits = SemaphoreOptions.builder()
+                DistributedSemaphore semaphore = DistributedSemaphore.builder(NAME)
                         .initialPermits(PERMITS)
                         .suspensionPolicy(policy)
-                        .build();
-                yield new User(client.semaphore(NAME, permits).weighing(weight), weight);
+                        .build(client);
+                yield new User(semaphore.withPermits(weight), weight);
             }
         };
     }

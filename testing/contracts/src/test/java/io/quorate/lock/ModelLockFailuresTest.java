@@ -177,8 +177,9 @@ final class ModelLockFailuresTest {
     }
 
     private LockLease acquire(Quorate client, SuspensionPolicy policy) {
-        return fixture.await(
-                client.lock(NAME, LockOptions.builder().suspensionPolicy(policy).build())
-                        .acquireAsync());
+        return fixture.await(DistributedLock.builder(NAME)
+                .suspensionPolicy(policy)
+                .build(client)
+                .acquireAsync());
     }
 }

@@ -20,7 +20,6 @@ import io.quorate.job.ScheduledJob;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.LockLease;
 import io.quorate.lock.DistributedSemaphore;
-import io.quorate.lock.SemaphoreOptions;
 import io.quorate.recipes.testing.ImposedLimit;
 import io.quorate.recipes.testing.ImposedLimit.Kind;
 import io.quorate.spi.testing.BackendFixture;
@@ -82,10 +81,10 @@ final class RefusedRequestsTest extends RecipeContract {
 
     @Test
     void refusedWaiterDoesNotHurtAHolderOfTheSameClient() {
-        SemaphoreOptions two = SemaphoreOptions.builder().initialPermits(2).build();
-        LockLease ofOther = await(open("other").semaphore(NAME, two).acquireAsync());
+        DistributedSemaphore.Builder two = DistributedSemaphore.builder(NAME).initialPermits(2);
+        LockLease ofOther = await(two.build(open("other")).acquireAsync());
         Limited limited = new Limited(Kind.WATCHES);
-        DistributedSemaphore semaphore = limited.client.semaphore(NAME, two);
+        DistributedSemaphore semaphore = two.build(limited.client);
         LockLease held = await(semaphore.acquireAsync());
 
         Subscription reached = limited.reach(0);

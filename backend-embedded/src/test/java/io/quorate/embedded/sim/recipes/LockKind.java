@@ -5,12 +5,11 @@ import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.embedded.sim.SimulatedEngine;
 import io.quorate.lease.Acquirable;
+import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.lease.LockLease;
 import io.quorate.lock.DistributedLock;
 import io.quorate.lock.DistributedReadWriteLock;
 import io.quorate.lock.DistributedSemaphore;
-import io.quorate.lock.LockOptions;
-import io.quorate.lock.SemaphoreOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,16 +20,19 @@ enum LockKind {
     /** A lock with one holder. */
     EXCLUSIVE("/locks") {
         @Override
-        Claim newClaim(RecipeClient client, LockOptions options) {
-            DistributedLock lock = client.quorate().lock("a", options);
+        Claim newClaim(RecipeClient client, SuspensionPolicy policy) {
+            DistributedLock lock =
+                    DistributedLock.builder("a").suspensionPolicy(policy).build(client.quorate());
             return new Claim(List.of("a"), WHOLE, lock, () -> lock.requestRevocationAsync("please"));
         }
     },
     /** A lock for one writer or many readers. */
     READ_WRITE("/read-write-locks") {
         @Override
-        Claim newClaim(RecipeClient client, LockOptions options) {
-            DistributedReadWriteLock lock = client.quorate().readWriteLock("rw", options);
+        Claim newClaim(RecipeClient client, SuspensionPolicy policy) {
+            DistributedReadWriteLock lock = DistributedReadWriteLock.builder("rw")
+                    .suspensionPolicy(policy)
+                    .build(client.quorate());
             boolean writes = client.random().chance(0.4);
             return new Claim(
                     List.of("rw"),
@@ -40,7 +42,7 @@ enum LockKind {
         }
 
         @Override
-        boolean isTurn(SimulatedEngine engine, Entry ticket, List<Entry> ahead) {
+        boolean isGranted(SimulatedEngine engine, Entry ticket, List<Entry> ahead) {
             boolean reads = QueueTruth.label(ticket).equals("r");
             return reads
                     ? ahead.stream().allMatch(each -> QueueTruth.label(each).equals("r") || isShared(each))
@@ -50,11 +52,14 @@ enum LockKind {
     /** A semaphore with a few permits, whose number changes. Each user needs one or two. */
     SEMAPHORE("/semaphores/queues") {
         @Override
-        Claim newClaim(RecipeClient client, LockOptions options) {
+        Claim newClaim(RecipeClient client, SuspensionPolicy policy) {
             int weight = 1 + client.random().below(2);
-            DistributedSemaphore semaphore = semaphore(client, options);
+            DistributedSemaphore semaphore = semaphore(client, policy);
             return new Claim(
-                    List.of("s"), weight, semaphore.weighing(weight), () -> semaphore.requestRevocationAsync("please"));
+                    List.of("s"),
+                    weight,
+                    semaphore.withPermits(weight),
+                    () -> semaphore.requestRevocationAsync("please"));
         }
 
         /**
@@ -62,7 +67,7 @@ enum LockKind {
          * permits.
          */
         @Override
-        boolean isTurn(SimulatedEngine engine, Entry ticket, List<Entry> ahead) {
+        boolean isGranted(SimulatedEngine engine, Entry ticket, List<Entry> ahead) {
             int most = engine.versionsSince(PERMITS, ticket.createRevision()).stream()
                     .mapToInt(LockKind::permits)
                     .max()
@@ -73,21 +78,25 @@ enum LockKind {
     /** Several of three locks at once. */
     MULTI("/locks") {
         @Override
-        Claim newClaim(RecipeClient client, LockOptions options) {
+        Claim newClaim(RecipeClient client, SuspensionPolicy policy) {
             List<String> some = new ArrayList<>(List.of("m1", "m2", "m3"));
             some.remove(client.random().below(3));
             if (client.random().chance(0.3)) {
                 some.remove(client.random().below(2));
-                DistributedLock lock = client.quorate().lock(some.get(0), options);
+                DistributedLock lock = DistributedLock.builder(some.get(0))
+                        .suspensionPolicy(policy)
+                        .build(client.quorate());
                 return new Claim(some, WHOLE, lock, () -> lock.requestRevocationAsync("please"));
             }
             List<DistributedLock> each = some.stream()
-                    .map(name -> client.quorate().lock(name, options))
+                    .map(name -> DistributedLock.builder(name)
+                            .suspensionPolicy(policy)
+                            .build(client.quorate()))
                     .toList();
             return new Claim(
                     some,
                     WHOLE,
-                    client.quorate().multiLock(some, options),
+                    DistributedLock.multiBuilder(some).suspensionPolicy(policy).build(client.quorate()),
                     // Each lock may have a holder that waits for this client.
                     () -> each.get(0)
                             .requestRevocationAsync("please")
@@ -129,16 +138,16 @@ enum LockKind {
     }
 
     /** Returns the next claim of a client's user. */
-    abstract Claim newClaim(RecipeClient client, LockOptions options);
+    abstract Claim newClaim(RecipeClient client, SuspensionPolicy policy);
 
-    /** Returns whether a ticket has its turn in the committed state. */
-    boolean isTurn(SimulatedEngine engine, Entry ticket, List<Entry> ahead) {
+    /** Returns whether a ticket is granted in the committed state. */
+    boolean isGranted(SimulatedEngine engine, Entry ticket, List<Entry> ahead) {
         return ahead.isEmpty();
     }
 
     /** Returns the committed state of a lock's queue. */
     QueueTruth truth(SimulatedEngine engine, String name) {
-        return new QueueTruth(engine, Key.of(queues).child(name), (ticket, ahead) -> isTurn(engine, ticket, ahead));
+        return new QueueTruth(engine, Key.of(queues).child(name), (ticket, ahead) -> isGranted(engine, ticket, ahead));
     }
 
     /** Returns the largest weight of simultaneous holders. */
@@ -152,15 +161,11 @@ enum LockKind {
     }
 
     /** Returns the semaphore for a client. */
-    static DistributedSemaphore semaphore(RecipeClient client, LockOptions options) {
-        SemaphoreOptions semaphore =
-                SemaphoreOptions.builder().initialPermits(INITIAL_PERMITS).build();
-        return client.quorate()
-                .semaphore(
-                        "s",
-                        semaphore.toBuilder()
-                                .suspensionPolicy(options.suspensionPolicy())
-                                .build());
+    static DistributedSemaphore semaphore(RecipeClient client, SuspensionPolicy policy) {
+        return DistributedSemaphore.builder("s")
+                .initialPermits(INITIAL_PERMITS)
+                .suspensionPolicy(policy)
+                .build(client.quorate());
     }
 
     /** Returns whether a ticket belongs to a writer that has become a reader. */

@@ -5,7 +5,6 @@ import io.quorate.embedded.sim.SimulatedEngine;
 import io.quorate.lease.FencingGate;
 import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.lease.LockLease;
-import io.quorate.lock.LockOptions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -117,7 +116,7 @@ final class LockWorkload implements Workload {
     @Override
     public void join(RecipeClient client) {
         for (int i = 0; i < usersOfAClient; i++) {
-            LockUser user = new LockUser(this, engine, client, kind.newClaim(client, newOptions(client)));
+            LockUser user = new LockUser(this, engine, client, kind.newClaim(client, newPolicy(client)));
             users.add(user);
             user.askSoon(50);
         }
@@ -129,11 +128,9 @@ final class LockWorkload implements Workload {
         }
     }
 
-    private static LockOptions newOptions(RecipeClient client) {
+    private static SuspensionPolicy newPolicy(RecipeClient client) {
         boolean failFast = client.random().chance(client.release() % 2 == 0 ? 0.3 : 0.7);
-        return LockOptions.builder()
-                .suspensionPolicy(failFast ? SuspensionPolicy.FAIL_FAST : SuspensionPolicy.UNTIL_DEADLINE)
-                .build();
+        return failFast ? SuspensionPolicy.FAIL_FAST : SuspensionPolicy.UNTIL_DEADLINE;
     }
 
     private void operate(RecipeClient operator) {
@@ -151,8 +148,7 @@ final class LockWorkload implements Workload {
         boolean last = engine.areFaultsOver();
         int permits = last ? LockKind.INITIAL_PERMITS : 2 + client.random().below(3);
         client.trace(() -> "sets the permits to " + permits);
-        CompletableFuture<?> unused = LockKind.semaphore(
-                        client, LockOptions.builder().build())
+        CompletableFuture<?> unused = LockKind.semaphore(client, SuspensionPolicy.UNTIL_DEADLINE)
                 .setPermitsAsync(permits)
                 .whenComplete((done, failure) -> {
                     permitsAreFinal |= last && failure == null;

@@ -3,7 +3,6 @@ package io.quorate.samples.lock;
 import io.quorate.Quorate;
 import io.quorate.lease.LockLease;
 import io.quorate.lock.DistributedSemaphore;
-import io.quorate.lock.SemaphoreOptions;
 import io.quorate.samples.support.BackendArgument;
 import io.quorate.samples.support.Timeline;
 import io.quorate.spi.Backend;
@@ -74,16 +73,15 @@ public final class LimitedJobs {
 
     private @Nullable Void job(Quorate quorate, String name, int size) throws InterruptedException {
         DistributedSemaphore capacity = capacity(quorate);
-        // One entry in the queue, whatever the size; nobody holds a part of what it needs while it waits.
-        try (LockLease lease = capacity.weighing(size).acquire()) {
+        // One ticket, whatever the size. A job holds none of its permits while it waits.
+        try (LockLease lease = capacity.withPermits(size).acquire()) {
             work(name, size, lease.token());
         }
         return null;
     }
 
     private static DistributedSemaphore capacity(Quorate quorate) {
-        return quorate.semaphore(
-                "nightly-jobs", SemaphoreOptions.builder().initialPermits(4).build());
+        return DistributedSemaphore.builder("nightly-jobs").initialPermits(4).build(quorate);
     }
 
     private void work(String name, int size, long token) throws InterruptedException {

@@ -5,7 +5,6 @@ import io.quorate.lease.Contender;
 import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.lease.LockLease;
 import io.quorate.lock.DistributedLock;
-import io.quorate.lock.LockOptions;
 import io.quorate.testing.RecipeContract;
 import java.util.List;
 
@@ -20,7 +19,7 @@ abstract class OneLockWorld extends RecipeContract {
 
     final LockLease acquire(Quorate client, SuspensionPolicy policy) {
         DistributedLock lock =
-                client.lock(NAME, LockOptions.builder().suspensionPolicy(policy).build());
+                DistributedLock.builder(NAME).suspensionPolicy(policy).build(client);
         return await(lock.acquireAsync());
     }
 

@@ -17,6 +17,7 @@ import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.lease.LockLease;
 import io.quorate.lease.QueueView;
+import io.quorate.lock.DistributedReadWriteLock;
 import io.quorate.lock.DistributedReadWriteLock.WriteLease;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
@@ -334,11 +335,9 @@ public abstract class ReadWriteLockContract extends RecipeContract {
     void downgradeWhoseReplyWasLostIsADowngrade() {
         fixture().require(Fault.LOSE_REPLY);
         Quorate a = open("a");
-        WriteLease writer = await(a.readWriteLock(
-                        NAME,
-                        io.quorate.lock.LockOptions.builder()
-                                .suspensionPolicy(SuspensionPolicy.UNTIL_DEADLINE)
-                                .build())
+        WriteLease writer = await(DistributedReadWriteLock.builder(NAME)
+                .suspensionPolicy(SuspensionPolicy.UNTIL_DEADLINE)
+                .build(a)
                 .writeLock()
                 .acquireAsync());
         fixture().loseNextReply(session(a));

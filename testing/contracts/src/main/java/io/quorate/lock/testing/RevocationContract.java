@@ -13,8 +13,8 @@ import io.quorate.lease.Contender;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.lease.LockLease;
-import io.quorate.lock.LockOptions;
-import io.quorate.lock.SemaphoreOptions;
+import io.quorate.lock.DistributedLock;
+import io.quorate.lock.DistributedSemaphore;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.testing.Fault;
@@ -172,9 +172,9 @@ public abstract class RevocationContract extends RecipeContract {
         for (Quorate client : List.of(a, b)) {
             await(client.readWriteLock(NAME).readLock().acquireAsync())
                     .onRevokeRequested(request -> told.add("reader"));
-            await(client.semaphore(
-                                    NAME,
-                                    SemaphoreOptions.builder().initialPermits(2).build())
+            await(DistributedSemaphore.builder(NAME)
+                            .initialPermits(2)
+                            .build(client)
                             .acquireAsync())
                     .onRevokeRequested(request -> told.add("permit"));
         }
@@ -205,11 +205,9 @@ public abstract class RevocationContract extends RecipeContract {
     void requestReachesADisconnectedHolderLater() {
         fixture().require(Fault.CUT);
         Quorate a = open("a");
-        LockLease lease = await(a.lock(
-                        NAME,
-                        LockOptions.builder()
-                                .suspensionPolicy(SuspensionPolicy.UNTIL_DEADLINE)
-                                .build())
+        LockLease lease = await(DistributedLock.builder(NAME)
+                .suspensionPolicy(SuspensionPolicy.UNTIL_DEADLINE)
+                .build(a)
                 .acquireAsync());
         List<String> told = new CopyOnWriteArrayList<>();
         lease.onRevokeRequested(request -> told.add(request.reason()));

@@ -14,7 +14,6 @@ import io.quorate.lease.Contender;
 import io.quorate.lease.LockLease;
 import io.quorate.lease.QueueView;
 import io.quorate.lock.DistributedSemaphore;
-import io.quorate.lock.SemaphoreOptions;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.testing.Fault;
@@ -182,7 +181,7 @@ public abstract class SemaphoreContract extends RecipeContract {
                 .hasMessageContaining("permits")
                 .hasMessageContaining(NAME);
         awaitContenders(a, 0);
-        assertThatThrownBy(() -> semaphore(a, 2).weighing(0)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> semaphore(a, 2).withPermits(0)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> semaphore(a, 2).setPermitsAsync(-1)).isInstanceOf(IllegalArgumentException.class);
     }
 
@@ -222,15 +221,15 @@ public abstract class SemaphoreContract extends RecipeContract {
         Quorate a = open("a");
         Quorate b = open("b");
         LockLease two = await(take(a, 3, 2));
-        assertThat(await(semaphore(b, 3).weighing(2).tryAcquireAsync())).isEmpty();
+        assertThat(await(semaphore(b, 3).withPermits(2).tryAcquireAsync())).isEmpty();
         Optional<LockLease> one = await(semaphore(b, 3).tryAcquireAsync());
         assertThat(one).isPresent();
         assertThat(await(semaphore(b, 3).tryAcquireAsync())).isEmpty();
         assertThat(view(a).waiters()).isEmpty();
         await(two.closeAsync());
         catchUp(b);
-        assertThat(await(semaphore(b, 3).weighing(2).tryAcquireAsync())).isPresent();
-        assertThatThrownBy(() -> await(semaphore(b, 3).weighing(4).tryAcquireAsync()))
+        assertThat(await(semaphore(b, 3).withPermits(2).tryAcquireAsync())).isPresent();
+        assertThatThrownBy(() -> await(semaphore(b, 3).withPermits(4).tryAcquireAsync()))
                 .isInstanceOf(TooLargeException.class);
     }
 
@@ -395,12 +394,11 @@ public abstract class SemaphoreContract extends RecipeContract {
     }
 
     private static DistributedSemaphore semaphore(Quorate client, int permits) {
-        return client.semaphore(
-                NAME, SemaphoreOptions.builder().initialPermits(permits).build());
+        return DistributedSemaphore.builder(NAME).initialPermits(permits).build(client);
     }
 
     private static CompletableFuture<LockLease> take(Quorate client, int permits, int weight) {
-        return semaphore(client, permits).weighing(weight).acquireAsync();
+        return semaphore(client, permits).withPermits(weight).acquireAsync();
     }
 
     private int available(Quorate client, int permits) {

@@ -14,7 +14,6 @@ import io.quorate.leader.LeaderLatch;
 import io.quorate.lease.Acquirable;
 import io.quorate.lease.LockLease;
 import io.quorate.lock.DistributedSemaphore;
-import io.quorate.lock.SemaphoreOptions;
 import io.quorate.spi.Ticket;
 import io.quorate.testing.RecipeContract;
 import java.time.Duration;
@@ -126,11 +125,9 @@ public abstract class FirstUseContract extends RecipeContract {
     @Test
     void clientsAgreeOnThePermitsOfANewSemaphore() {
         inEachRound(round -> "initial/" + round, name -> {
-            Function<Quorate, DistributedSemaphore> own = client -> client.semaphore(
-                    name,
-                    SemaphoreOptions.builder()
-                            .initialPermits(1 + all.indexOf(client))
-                            .build());
+            Function<Quorate, DistributedSemaphore> own = client -> DistributedSemaphore.builder(name)
+                    .initialPermits(1 + all.indexOf(client))
+                    .build(client);
             List<CompletableFuture<LockLease>> waiting =
                     all.stream().map(client -> own.apply(client).acquireAsync()).toList();
             eventually(() -> waiting.stream().anyMatch(CompletableFuture::isDone), "a permit is granted");

@@ -22,7 +22,6 @@ import io.quorate.leader.LeaderLatch;
 import io.quorate.lease.Acquirable;
 import io.quorate.lease.LockLease;
 import io.quorate.lock.DistributedSemaphore;
-import io.quorate.lock.SemaphoreOptions;
 import io.quorate.shard.ShardOptions;
 import io.quorate.shard.ShardOwner;
 import io.quorate.value.ValueCodec;
@@ -155,8 +154,7 @@ record RecipeUse(String label, Promise promise, Rival rival, Call call) {
     }
 
     private static DistributedSemaphore crowd(Quorate client, String name) {
-        return client.semaphore(
-                name, SemaphoreOptions.builder().initialPermits(MANY).build());
+        return DistributedSemaphore.builder(name).initialPermits(MANY).build(client);
     }
 
     /** Takes so many permits that a waiter watches the whole queue. */
