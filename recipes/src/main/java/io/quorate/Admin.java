@@ -9,10 +9,7 @@ import io.quorate.breaker.BreakerProjection;
 import io.quorate.breaker.BreakerSnapshot;
 import io.quorate.breaker.Breakers;
 import io.quorate.client.AdminRequests;
-import io.quorate.config.ConfigKeys;
 import io.quorate.config.ConfigPublisher;
-import io.quorate.config.ContentProjection;
-import io.quorate.config.InstancesProjection;
 import io.quorate.discovery.ServiceRegistration;
 import io.quorate.group.GroupSnapshot;
 import io.quorate.group.Membership;
@@ -167,7 +164,7 @@ public final class Admin {
             case ATOMIC_LONG -> List.of(DistributedAtomicLong.ROOT);
             case ATOMIC_VALUE -> List.of(AtomicValue.ROOT);
             case ID_GENERATOR -> List.of(IdGenerator.ROOT);
-            case CONFIG -> List.of(ConfigKeys.CONFIGURATIONS);
+            case CONFIG -> List.of(ConfigPublisher.ROOT);
             case CIRCUIT_BREAKER -> List.of(Breakers.ROOT);
         };
     }
@@ -272,7 +269,7 @@ public final class Admin {
      * @throws SessionClosedException if the client is closed
      */
     public Watcher<SortedMap<String, ConfigPublisher.Content>> watchConfigs() {
-        return watchAll("configurations", ConfigKeys.CONFIGURATIONS, ContentProjection::new);
+        return ConfigPublisher.watchAll(context);
     }
 
     /**
@@ -281,7 +278,7 @@ public final class Admin {
      * @throws SessionClosedException if the client is closed
      */
     public Watcher<SortedMap<String, List<ConfigPublisher.Status.Instance>>> watchConfigInstances() {
-        return watchAll("instances of configurations", ConfigKeys.STATUSES, root -> new InstancesProjection());
+        return ConfigPublisher.watchAllInstances(context);
     }
 
     private <T> Watcher<SortedMap<String, T>> watchAll(

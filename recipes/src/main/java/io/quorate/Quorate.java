@@ -8,11 +8,8 @@ import io.quorate.breaker.Breakers;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreakerOptions;
 import io.quorate.client.ClientLifecycle;
-import io.quorate.config.ConfigOptions;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigWatcher;
-import io.quorate.config.LiveConfig;
-import io.quorate.config.TreePublisher;
 import io.quorate.discovery.Endpoint;
 import io.quorate.discovery.ServiceBalancer;
 import io.quorate.discovery.ServiceRegistration;
@@ -70,7 +67,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * A client of a backend: the one entry point to all recipes.
@@ -92,7 +88,6 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     private final Breakers breakers;
     private final TaskQueues taskQueues;
     private final ShardLoads shardLoads = new ShardLoads();
-    private final AtomicInteger watchers = new AtomicInteger();
 
     private Quorate(ClientLifecycle lifecycle) {
         this.lifecycle = lifecycle;
@@ -443,22 +438,20 @@ public final class Quorate implements RecipeHost, AutoCloseable {
 
     /**
      * Watches a configuration, from now on until the watcher or the client is closed. Does not wait: the first snapshot
-     * arrives later, see {@link ConfigWatcher#await}.
+     * arrives later, see {@link ConfigWatcher#await(Duration)}. {@link ConfigWatcher#builder} has further settings.
      *
      * @param name one or more key segments, such as {@code shop/orders}: the configuration is the subtree at
      *     {@code /config/shop~/orders}, which contains no other configuration
+     * @param type the record that the keys are {@linkplain io.quorate.config.ConfigCodec#ofRecord decoded} to
      * @throws SessionClosedException if this client is closed
      */
-    public <T> ConfigWatcher<T> watchConfig(String name, ConfigOptions<T> options) {
-        context.ensureOpen();
-        LiveConfig<T> watcher = new LiveConfig<>(context, name, options, Integer.toString(watchers.incrementAndGet()));
-        watcher.start();
-        return watcher;
+    public <T extends Record> ConfigWatcher<T> watchConfig(String name, Class<T> type) {
+        return ConfigWatcher.builder(name, type).start(this);
     }
 
     /** Returns a publisher of the configuration of the given name. */
     public ConfigPublisher configPublisher(String name) {
-        return new TreePublisher(context, name);
+        return ConfigPublisher.of(this, name);
     }
 
     /**

@@ -4,7 +4,6 @@ import static io.quorate.internal.Printable.printable;
 
 import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigEntries;
-import io.quorate.internal.KeySpelling;
 import io.quorate.internal.PlainText;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -151,7 +150,7 @@ public final class CircuitBreakerOptions {
         return new Codec(this);
     }
 
-    private record Codec(CircuitBreakerOptions base) implements ConfigCodec<CircuitBreakerOptions>, KeySpelling {
+    private record Codec(CircuitBreakerOptions base) implements ConfigCodec<CircuitBreakerOptions> {
 
         @Override
         public CircuitBreakerOptions decode(ConfigEntries entries) {
@@ -159,8 +158,8 @@ public final class CircuitBreakerOptions {
         }
 
         @Override
-        public String canonical(String key) {
-            return TextOptions.CODEC.canonical(key);
+        public String canonicalKey(String key) {
+            return TextOptions.CODEC.canonicalKey(key);
         }
     }
 

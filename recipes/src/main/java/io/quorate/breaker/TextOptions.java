@@ -1,8 +1,8 @@
 package io.quorate.breaker;
 
+import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigEntries;
 import io.quorate.config.InvalidConfigException;
-import io.quorate.config.RecordCodec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +23,7 @@ record TextOptions(
         Optional<Duration> rollingWindow,
         Optional<Integer> minimumVotingInstances) {
 
-    static final RecordCodec<TextOptions> CODEC = RecordCodec.of(TextOptions.class);
+    static final ConfigCodec<TextOptions> CODEC = ConfigCodec.ofRecord(TextOptions.class);
 
     /** Sets the options that the entries name, and adds a problem for each entry that cannot be read. */
     static void read(ConfigEntries entries, CircuitBreakerOptions.Builder builder, List<String> problems) {

@@ -1,18 +1,35 @@
 package io.quorate.config;
 
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.internal.EscapingLogger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import org.slf4j.Logger;
 
 /** Decodes and validates with the user's codec and validators. If one of them throws, the entries are invalid. */
 final class CheckedCodec<T> implements ConfigCodec<T> {
 
+    private static final Logger log = EscapingLogger.of(CheckedCodec.class);
+
     private final ConfigCodec<T> codec;
     private final List<Function<? super T, List<String>>> validators;
 
-    CheckedCodec(ConfigOptions<T> options) {
-        this.codec = options.codec();
-        this.validators = options.validators();
+    CheckedCodec(ConfigCodec<T> codec, List<Function<? super T, List<String>>> validators) {
+        this.codec = codec;
+        this.validators = List.copyOf(validators);
+    }
+
+    /** Keeps the spelling if the user's codec fails. The codec then decides about the key when it decodes. */
+    @Override
+    public String canonicalKey(String key) {
+        try {
+            return requireNonNull(codec.canonicalKey(key));
+        } catch (Throwable e) {
+            log.error("A codec threw for the spelling of the key '{}'", key, e);
+            return key;
+        }
     }
 
     @Override

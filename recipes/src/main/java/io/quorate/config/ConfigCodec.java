@@ -20,6 +20,14 @@ public interface ConfigCodec<T> {
     T decode(ConfigEntries entries);
 
     /**
+     * Returns the main spelling of a key, such as {@code pool/maxSize} for {@code pool.max-size}. A line of an override
+     * file replaces the published key with the same main spelling. By default only dots become slashes.
+     */
+    default String canonicalKey(String key) {
+        return key.replace('.', '/');
+    }
+
+    /**
      * Returns a codec of records, one entry for each component.
      *
      * <p>The key of a component is its name. The name of a nested component follows after a slash or a dot:

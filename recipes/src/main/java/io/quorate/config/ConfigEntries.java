@@ -17,7 +17,7 @@ import java.util.TreeSet;
  * The keys of a configuration and their undecoded values. Immutable.
  *
  * <p>Keys are relative to the configuration, with {@code /} between segments. A configuration that is
- * {@linkplain ConfigOptions#singleEntry() one document} has the single key {@value #DOCUMENT}.
+ * {@linkplain ConfigWatcher.Builder#singleEntry one document} has the single key {@value #DOCUMENT}.
  */
 public final class ConfigEntries {
 

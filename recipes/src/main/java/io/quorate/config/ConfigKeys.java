@@ -12,22 +12,19 @@ import io.quorate.recipe.RecipeKeys;
  * @param staging one session-owned entry for each large publish in progress
  * @param status one session-owned entry for each watcher
  */
-public record ConfigKeys(Key root, Key history, Key archive, Key staging, Key status) {
-
-    /** Where the current configurations are. */
-    public static final Key CONFIGURATIONS = Key.of("/config");
+record ConfigKeys(Key root, Key history, Key archive, Key staging, Key status) {
 
     /** Where the instances of all configurations publish what they run. */
-    public static final Key STATUSES = Key.of("/config-status");
+    static final Key STATUSES = Key.of("/config-status");
 
     /**
      * Returns the keys of the configuration of a name.
      *
      * @throws io.quorate.InvalidKeyException if the name breaks the grammar of keys
      */
-    public static ConfigKeys of(String name) {
+    static ConfigKeys of(String name) {
         return new ConfigKeys(
-                RecipeKeys.of(CONFIGURATIONS, name),
+                RecipeKeys.of(ConfigPublisher.ROOT, name),
                 RecipeKeys.of(Key.of("/config-history"), name),
                 RecipeKeys.of(Key.of("/config-archive"), name),
                 RecipeKeys.of(Key.of("/config-staging"), name),

@@ -1,19 +1,26 @@
 package io.quorate.config;
 
 import static io.quorate.internal.Printable.printable;
+import static java.util.Objects.requireNonNull;
 
 import io.quorate.Bytes;
 import io.quorate.CommitFailedException;
 import io.quorate.InvalidKeyException;
+import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
+import io.quorate.SessionClosedException;
 import io.quorate.SessionId;
 import io.quorate.TimeoutExceededException;
 import io.quorate.TooLargeException;
+import io.quorate.Watcher;
 import io.quorate.internal.Printable;
+import io.quorate.recipe.Projection;
+import io.quorate.recipe.RecipeHost;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +38,46 @@ import java.util.stream.Collectors;
  * throw {@link IllegalStateException} there. Futures complete on the callback executor of the client.
  */
 public interface ConfigPublisher {
+
+    /** The key above the current contents of all configurations. */
+    Key ROOT = Key.of("/config");
+
+    /**
+     * Returns a publisher of the configuration of a name. It needs no closing.
+     *
+     * @throws InvalidKeyException if the name breaks the grammar of keys
+     * @throws SessionClosedException if the client is closed
+     */
+    static ConfigPublisher of(RecipeHost host, String name) {
+        requireNonNull(name, "name");
+        host.context().ensureNotClosed();
+        return new TreePublisher(host.context(), name);
+    }
+
+    /**
+     * Watches the contents of all published configurations by their names. For tools.
+     *
+     * @throws SessionClosedException if the client is closed
+     */
+    static Watcher<SortedMap<String, Content>> watchAll(RecipeHost host) {
+        return host.context()
+                .watch("all configurations", ROOT.toString(), ROOT, Projection.byName(ROOT, ContentProjection::new));
+    }
+
+    /**
+     * Watches which instance runs which revision of all configurations, by the names of the configurations. For tools.
+     *
+     * @throws SessionClosedException if the client is closed
+     */
+    static Watcher<SortedMap<String, List<Status.Instance>>> watchAllInstances(RecipeHost host) {
+        Key root = ConfigKeys.STATUSES;
+        return host.context()
+                .watch(
+                        "all instances of configurations",
+                        root.toString(),
+                        root,
+                        Projection.byName(root, key -> new InstancesProjection()));
+    }
 
     /** Returns the name of the configuration. */
     String name();

@@ -2,7 +2,9 @@ package io.quorate.config;
 
 import io.quorate.internal.Printable;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * A configuration at one revision, decoded and validated.
@@ -11,15 +13,29 @@ import java.util.Set;
  * @param revision the revision of the last commit that changed the configuration; 0 if nothing is published. All
  *     instances see the same revision of a publish, and {@link ConfigPublisher#rollbackTo} accepts it
  * @param origin where the watcher read it
+ * @param changedKeys the keys that were added, removed or modified since the snapshot before, in order and relative to
+ *     the configuration. All keys in the first snapshot of a watcher or a listener; empty if a commit wrote the same
+ *     values again
  * @param overriddenKeys the keys that an operator's override file has set; empty unless the origin is
  *     {@link Origin#OVERRIDE_FILE}
- * @param loadedAt the time at which this process read it, by the clock of {@link ConfigOptions}; for display
+ * @param loadedAt the time at which this process read it, by the watcher's {@linkplain ConfigWatcher.Builder#clock
+ *     clock}; for display
  */
-public record ConfigSnapshot<T>(T value, long revision, Origin origin, Set<String> overriddenKeys, Instant loadedAt) {
+public record ConfigSnapshot<T>(
+        T value, long revision, Origin origin, Set<String> changedKeys, Set<String> overriddenKeys, Instant loadedAt) {
 
-    /** Copies the set. */
+    /** Copies the sets. */
     public ConfigSnapshot {
+        changedKeys = Collections.unmodifiableSet(new TreeSet<>(changedKeys));
         overriddenKeys = Set.copyOf(overriddenKeys);
+    }
+
+    ConfigSnapshot<T> withOrigin(Origin other) {
+        return new ConfigSnapshot<>(value, revision, other, changedKeys, overriddenKeys, loadedAt);
+    }
+
+    ConfigSnapshot<T> withChangedKeys(Set<String> keys) {
+        return new ConfigSnapshot<>(value, revision, origin, keys, overriddenKeys, loadedAt);
     }
 
     /** The source of a snapshot. */

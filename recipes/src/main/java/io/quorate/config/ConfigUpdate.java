@@ -58,7 +58,7 @@ public final class ConfigUpdate {
 
     /**
      * Returns an update that replaces the whole configuration by one document, such as JSON or YAML. Watch it with
-     * {@link ConfigOptions.Builder#singleEntry}.
+     * {@link ConfigWatcher.Builder#singleEntry}.
      */
     public static ConfigUpdate document(String text) {
         return replaceAll(ConfigEntries.ofText(Map.of(ConfigEntries.DOCUMENT, text)));

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 
-/** Keeps the entries of a watched configuration up to date. Confined to the event loop of the watcher. */
+/** Keeps the entries of a watched configuration up to date. Confined to the serial executor of the watcher. */
 final class ConfigView {
 
     private final Key root;
@@ -27,7 +27,7 @@ final class ConfigView {
     /**
      * Applies a batch and returns the state at its revision.
      *
-     * @throws io.quorate.config.InvalidConfigException if this version does not understand the state
+     * @throws InvalidConfigException if this version does not understand the state
      */
     ConfigPublisher.Content apply(WatchBatch batch) {
         if (batch.initial()) {

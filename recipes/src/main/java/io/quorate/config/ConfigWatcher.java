@@ -1,17 +1,24 @@
 package io.quorate.config;
 
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.BackendUnavailableException;
+import io.quorate.InvalidKeyException;
+import io.quorate.SessionClosedException;
 import io.quorate.Subscription;
-import io.quorate.TimeoutExceededException;
+import io.quorate.Watcher;
 import io.quorate.internal.Printable;
+import io.quorate.recipe.RecipeHost;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
+import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Keeps a configuration up to date: holds the newest snapshot that decodes and that every validator accepts.
@@ -21,61 +28,71 @@ import java.util.function.Consumer;
  * reasons. The snapshot also stays while the backend cannot be reached. The watcher follows its client from session to
  * session, and catches up by itself.
  *
- * <p>A watcher reports states, not events: it may skip intermediate values, but the latest one always arrives.
+ * <p>A watcher reports states, not events: it may skip intermediate values, but the latest one always arrives. It is
+ * {@linkplain #isConnected() connected} while the published states arrive, whether they are valid or not.
  *
  * <p>The callback executor of the client decodes, validates, accesses files and calls the listeners, one task at a time
  * for each watcher. Safe for use by many threads.
+ *
+ * @param <T> the decoded value; immutable
  */
-public interface ConfigWatcher<T> extends AutoCloseable {
+public interface ConfigWatcher<T> extends Watcher<ConfigSnapshot<T>> {
 
-    /** Returns the name of the configuration. */
-    String name();
+    /**
+     * Returns a builder of a watcher that decodes a {@linkplain ConfigCodec#ofRecord record}. See
+     * {@link #builder(String, ConfigCodec)}.
+     */
+    static <T extends Record> Builder<T> builder(String name, Class<T> type) {
+        return builder(name, ConfigCodec.ofRecord(type));
+    }
+
+    /**
+     * Returns a builder with the defaults: many keys, no validators, no files.
+     *
+     * @param name one or more key segments, such as {@code shop/orders}: the configuration is the subtree at
+     *     {@code /config/shop~/orders}, which contains no other configuration
+     * @throws InvalidKeyException if the name breaks the grammar of keys
+     */
+    static <T> Builder<T> builder(String name, ConfigCodec<T> codec) {
+        return new Builder<>(name, codec);
+    }
 
     /**
      * Returns the current snapshot; a volatile read.
      *
-     * @throws IllegalStateException if there is none yet, with the reason. {@link #await} the first one at the start,
-     *     or use {@link #latest()}
+     * @throws BackendUnavailableException if there is none yet, with the reason. {@link #await(Duration) Await} the
+     *     first one at the start, or use {@link #latest()}
      */
+    @Override
     ConfigSnapshot<T> current();
 
     /** Returns the current snapshot, or empty before the first. */
     Optional<ConfigSnapshot<T>> latest();
 
     /**
-     * Returns a future of the first snapshot, which completes on the callback executor. It fails with
-     * {@link IllegalStateException} if the watcher is closed before there is one. Cancelling it has no other effect.
-     */
-    CompletableFuture<ConfigSnapshot<T>> first();
-
-    /**
-     * Returns the current snapshot, and waits for the first one at most for the given time.
+     * Registers a listener of snapshots that become current. Each snapshot arrives once and in order. While a listener
+     * is busy, the changes for this watcher are merged into one. If a listener throws, the client logs it.
      *
-     * @throws TimeoutExceededException if the time is over, with the reason as far as it is known
-     * @throws InterruptedException if the thread is interrupted while it waits
-     * @throws IllegalStateException if there is no snapshot and the watcher is closed, or the caller runs on an event
-     *     loop, which would wait for itself
+     * <p>The first call reports the current snapshot, as soon as there is one. A configuration has no empty state, so
+     * {@link Watcher.Change#before()} is then the same snapshot, and all its keys count as
+     * {@linkplain ConfigSnapshot#changedKeys() changed}.
+     *
+     * @throws SessionClosedException if the client is closed
+     * @throws IllegalStateException if only the watcher is closed
      */
-    ConfigSnapshot<T> await(Duration atMost) throws InterruptedException;
+    @Override
+    Subscription onChange(Consumer<? super Change<ConfigSnapshot<T>>> listener);
 
     /**
-     * Registers a listener of snapshots that become current. Its first call reports the current snapshot, if there is
-     * one. Each later snapshot follows once and in order. While a listener is busy, the changes for this watcher are
-     * merged into one. If a listener throws, the client logs it.
+     * Registers a listener of later rejections. They arrive in order with the changes.
+     *
+     * @throws SessionClosedException if the client is closed
+     * @throws IllegalStateException if only the watcher is closed
      */
-    Subscription onChange(Consumer<Change<T>> listener);
-
-    /** Registers a listener of later rejections. They arrive in order with the changes. */
-    Subscription onRejection(Consumer<Rejection> listener);
+    Subscription onRejection(Consumer<? super Rejection> listener);
 
     /** Returns the reason why the newest state is not current; empty if it is, or if the watcher has seen none. */
     Optional<Rejection> rejection();
-
-    /**
-     * Returns whether the watcher has a connected session and has received the state on it. If not, the snapshot may be
-     * out of date.
-     */
-    boolean isConnected();
 
     /**
      * Stops watching, and removes the status entry. Idempotent, may be called in a callback, and does not wait. The
@@ -90,7 +107,7 @@ public interface ConfigWatcher<T> extends AutoCloseable {
      * @param revision the refused revision; 0 for a file that could not be read
      * @param origin where the watcher read it
      * @param reasons everything that is wrong with it, at least one reason. They never contain a {@link Secret}
-     * @param at the time of the rejection, by the clock of {@link ConfigOptions}; for display
+     * @param at the time of the rejection, by the watcher's {@linkplain Builder#clock clock}; for display
      */
     record Rejection(long revision, ConfigSnapshot.Origin origin, List<String> reasons, Instant at) {
 
@@ -104,23 +121,139 @@ public interface ConfigWatcher<T> extends AutoCloseable {
     }
 
     /**
-     * A snapshot that became current.
+     * Collects the settings of a watcher. A builder may start many watchers. Not safe for use by many threads.
      *
-     * @param before the snapshot before it; empty in the first call of a listener
-     * @param after the snapshot that is current now
-     * @param changedKeys the keys that were added, removed or modified, relative to the configuration. Empty if a
-     *     commit wrote the same values again
+     * <p>A setter throws {@link IllegalArgumentException} if a value is out of its range.
+     *
+     * @param <T> the decoded value
      */
-    record Change<T>(Optional<ConfigSnapshot<T>> before, ConfigSnapshot<T> after, Set<String> changedKeys) {
+    final class Builder<T> {
+        private static final Duration MAX_TIME = Duration.ofDays(365);
 
-        /** Copies the set, in order. */
-        public Change {
-            changedKeys = Collections.unmodifiableSet(new TreeSet<>(changedKeys));
+        private final String name;
+        private final ConfigKeys keys;
+        private final ConfigCodec<T> codec;
+        private final List<Function<? super T, List<String>>> validators = new ArrayList<>();
+        private boolean singleEntry;
+        private Optional<Path> lastGoodFile = Optional.empty();
+        private Optional<Path> overrideFile = Optional.empty();
+        private Duration overridePollInterval = Duration.ofSeconds(5);
+        private Duration fallbackDelay = Duration.ofSeconds(2);
+        private boolean publishStatus = true;
+        private InstantSource clock = InstantSource.system();
+
+        private Builder(String name, ConfigCodec<T> codec) {
+            this.name = requireNonNull(name, "name");
+            this.keys = ConfigKeys.of(name);
+            this.codec = requireNonNull(codec, "codec");
         }
 
-        @Override
-        public String toString() {
-            return Printable.describe(this);
+        /** Sets whether the configuration is one document, such as JSON or YAML, and not many keys. */
+        public Builder<T> singleEntry(boolean value) {
+            this.singleEntry = value;
+            return this;
+        }
+
+        /**
+         * Sets the file that keeps the last good snapshot, for a start without the backend. Only its owner can read it,
+         * because it may contain secrets. Its directory must exist, and two processes must not share a file.
+         */
+        public Builder<T> lastGoodFile(Path value) {
+            this.lastGoodFile = Optional.of(requireNonNull(value, "lastGoodFile"));
+            return this;
+        }
+
+        /**
+         * Sets the file in which an operator can override keys by hand: {@code key=value} lines as in a properties
+         * file, in UTF-8, or the document itself for a single entry. It need not exist.
+         */
+        public Builder<T> overrideFile(Path value) {
+            this.overrideFile = Optional.of(requireNonNull(value, "overrideFile"));
+            return this;
+        }
+
+        /**
+         * Sets how often the watcher checks whether the override file has changed; 1 millisecond to 365 days, 5 seconds
+         * by default.
+         */
+        public Builder<T> overridePollInterval(Duration value) {
+            this.overridePollInterval = inRange("overridePollInterval", value, Duration.ofMillis(1));
+            return this;
+        }
+
+        /**
+         * Sets how long the watcher waits for the backend at the start before it uses the last good file; zero to 365
+         * days, 2 seconds by default. It uses the file at once when the backend refuses or cannot be reached.
+         */
+        public Builder<T> fallbackDelay(Duration value) {
+            this.fallbackDelay = inRange("fallbackDelay", value, Duration.ZERO);
+            return this;
+        }
+
+        /**
+         * Sets whether {@link ConfigPublisher#status()} shows which revision this instance runs; true by default. It
+         * costs one small write for each revision.
+         */
+        public Builder<T> publishStatus(boolean value) {
+            this.publishStatus = value;
+            return this;
+        }
+
+        /** Sets the wall clock of {@link ConfigSnapshot#loadedAt()}. */
+        public Builder<T> clock(InstantSource value) {
+            this.clock = requireNonNull(value, "clock");
+            return this;
+        }
+
+        /**
+         * Adds a validator. It returns everything that is wrong with a value, in words for people and without secrets.
+         * A value becomes current only if every validator returns an empty list. An exception counts as a problem. It
+         * must not block. The watcher checks a refused value again after growing delays of up to 10 seconds.
+         */
+        public Builder<T> validator(Function<? super T, List<String>> validator) {
+            validators.add(requireNonNull(validator, "validator"));
+            return this;
+        }
+
+        /**
+         * Adds a condition that a value must meet to become current.
+         *
+         * @param otherwise the problem that is reported if the condition does not hold
+         */
+        public Builder<T> require(Predicate<? super T> condition, String otherwise) {
+            requireNonNull(condition, "condition");
+            requireNonNull(otherwise, "otherwise");
+            return validator(value -> condition.test(value) ? List.of() : List.of(otherwise));
+        }
+
+        /**
+         * Starts a watcher, which runs until it or its client is closed. Does not wait for the first snapshot; see
+         * {@link ConfigWatcher#await(Duration)}.
+         *
+         * @throws SessionClosedException if the client is closed
+         */
+        public ConfigWatcher<T> start(RecipeHost host) {
+            return LiveConfig.start(
+                    host,
+                    new ConfigSettings<>(
+                            name,
+                            keys,
+                            new CheckedCodec<>(codec, validators),
+                            singleEntry,
+                            lastGoodFile,
+                            overrideFile,
+                            overridePollInterval,
+                            fallbackDelay,
+                            publishStatus,
+                            clock));
+        }
+
+        private static Duration inRange(String setting, Duration value, Duration min) {
+            if (requireNonNull(value, setting).compareTo(min) < 0 || value.compareTo(MAX_TIME) > 0) {
+                throw new IllegalArgumentException(
+                        setting + " must be between " + min + " and " + MAX_TIME + ", but is " + value);
+            }
+            return value;
         }
     }
 }

@@ -5,7 +5,7 @@ import io.quorate.recipe.Projection;
 import io.quorate.spi.WatchBatch;
 
 /** Computes the content of a configuration. If this version does not understand it, the last content remains. */
-public final class ContentProjection implements Projection<ConfigPublisher.Content> {
+final class ContentProjection implements Projection<ConfigPublisher.Content> {
 
     private static final ConfigPublisher.Content NOTHING = new ConfigPublisher.Content(0, ConfigEntries.EMPTY);
 
@@ -13,7 +13,7 @@ public final class ContentProjection implements Projection<ConfigPublisher.Conte
     private ConfigPublisher.Content latest = NOTHING;
 
     /** Creates a projection of a configuration that was never published. */
-    public ContentProjection(Key root) {
+    ContentProjection(Key root) {
         this.view = new ConfigView(root, false);
     }
 

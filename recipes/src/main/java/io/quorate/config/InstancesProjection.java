@@ -9,12 +9,9 @@ import java.util.List;
 import java.util.SortedMap;
 
 /** Computes which instances watch a configuration, and which revision each of them runs. */
-public final class InstancesProjection implements Projection<List<Instance>> {
+final class InstancesProjection implements Projection<List<Instance>> {
 
     private final Projection<SortedMap<Key, Entry>> entries = Projection.entries();
-
-    /** Creates a projection without an instance. */
-    public InstancesProjection() {}
 
     @Override
     public List<Instance> empty() {

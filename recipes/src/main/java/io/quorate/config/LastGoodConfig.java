@@ -10,12 +10,12 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /** Keeps the last good state of one configuration in a file: the revision and the entries. */
-public final class LastGoodConfig {
+final class LastGoodConfig {
 
     private final LastGoodFile file;
 
-    /** Creates it for a configuration. Reads and writes nothing yet. */
-    public LastGoodConfig(Path path, String name) {
+    /** Names the file of a configuration. Reads and writes nothing yet. */
+    LastGoodConfig(Path path, String name) {
         this.file = new LastGoodFile(path, "configuration", name);
     }
 
@@ -25,7 +25,7 @@ public final class LastGoodConfig {
      * @return empty if there is none
      * @throws IOException if it cannot be read or used, with the reason
      */
-    public Optional<ConfigPublisher.Content> read() throws IOException {
+    Optional<ConfigPublisher.Content> read() throws IOException {
         Optional<byte[]> state = file.read();
         if (state.isEmpty()) {
             return Optional.empty();
@@ -43,7 +43,7 @@ public final class LastGoodConfig {
      *
      * @throws IOException if it cannot be written
      */
-    public void write(ConfigPublisher.Content content) throws IOException {
+    void write(ConfigPublisher.Content content) throws IOException {
         ByteArrayOutputStream state = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(state)) {
             out.writeLong(content.revision());

@@ -3,7 +3,6 @@ package io.quorate.config;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.Bytes;
-import io.quorate.internal.KeySpelling;
 import io.quorate.internal.PlainText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,14 +49,14 @@ final class OverrideFile {
      * Returns the overrides with the keys as they are spelled in the base. If two overrides have the same target, they
      * keep their spellings, and the codec refuses them.
      */
-    static ConfigEntries matching(ConfigEntries overrides, ConfigEntries base, KeySpelling spelling) {
+    static ConfigEntries matching(ConfigEntries overrides, ConfigEntries base, ConfigCodec<?> codec) {
         if (overrides.isEmpty()) {
             return overrides;
         }
         Map<String, String> baseKeys = new TreeMap<>();
-        base.keys().forEach(key -> baseKeys.put(spelling.canonical(key), key));
+        base.keys().forEach(key -> baseKeys.put(codec.canonicalKey(key), key));
         Map<String, List<String>> byTarget =
-                overrides.keys().stream().collect(Collectors.groupingBy(key -> target(key, base, baseKeys, spelling)));
+                overrides.keys().stream().collect(Collectors.groupingBy(key -> target(key, base, baseKeys, codec)));
         Map<String, Bytes> matched = new TreeMap<>();
         byTarget.forEach((target, keys) -> {
             for (String key : keys) {
@@ -69,8 +68,8 @@ final class OverrideFile {
         return ConfigEntries.of(matched);
     }
 
-    private static String target(String key, ConfigEntries base, Map<String, String> baseKeys, KeySpelling spelling) {
-        String canonical = spelling.canonical(key);
+    private static String target(String key, ConfigEntries base, Map<String, String> baseKeys, ConfigCodec<?> codec) {
+        String canonical = codec.canonicalKey(key);
         return base.keys().contains(key) ? key : baseKeys.getOrDefault(canonical, canonical);
     }
 

@@ -1,7 +1,6 @@
 package io.quorate.config;
 
 import io.quorate.Bytes;
-import io.quorate.internal.KeySpelling;
 import io.quorate.internal.PlainText;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -9,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Decodes a record from one entry for each component. */
-public final class RecordCodec<T extends Record> implements ConfigCodec<T>, KeySpelling {
+final class RecordCodec<T extends Record> implements ConfigCodec<T> {
 
     private final Class<T> type;
     private final Shape shape;
@@ -24,7 +23,7 @@ public final class RecordCodec<T extends Record> implements ConfigCodec<T>, KeyS
      *
      * @throws IllegalArgumentException if it has a component that cannot be decoded
      */
-    public static <T extends Record> RecordCodec<T> of(Class<T> type) {
+    static <T extends Record> RecordCodec<T> of(Class<T> type) {
         return new RecordCodec<>(type, Shapes.of(type));
     }
 
@@ -41,7 +40,7 @@ public final class RecordCodec<T extends Record> implements ConfigCodec<T>, KeyS
     }
 
     @Override
-    public String canonical(String key) {
+    public String canonicalKey(String key) {
         return shape.canonical(key.replace('.', '/'));
     }
 
@@ -49,7 +48,7 @@ public final class RecordCodec<T extends Record> implements ConfigCodec<T>, KeyS
         KeyTree tree = new KeyTree();
         Map<String, String> spelled = new HashMap<>();
         for (Map.Entry<String, Bytes> entry : entries.asMap().entrySet()) {
-            String path = canonical(entry.getKey());
+            String path = canonicalKey(entry.getKey());
             String other = spelled.putIfAbsent(path, entry.getKey());
             if (other != null) {
                 problems.add(path + ": occurs twice, as '" + other + "' and as '" + entry.getKey() + "'; remove one");

@@ -1,6 +1,5 @@
 package io.quorate.config;
 
-import io.quorate.internal.KeySpelling;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;

@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 
 /**
  * Publishes the status of one watcher, in an entry that its session owns. There is at most one write at a time; the
- * next one includes all changes since. Confined to the event loop of the watcher.
+ * next one includes all changes since. Confined to the serial executor of the watcher.
  */
 final class StatusEntry {
 
@@ -34,7 +34,7 @@ final class StatusEntry {
 
     private final Key parent;
     private final String watcherId;
-    private final Executor eventLoop;
+    private final Executor executor;
     private @Nullable Session session;
     private @Nullable Bytes wanted;
     private @Nullable Bytes written;
@@ -43,10 +43,10 @@ final class StatusEntry {
     private boolean pausing;
     private boolean closed;
 
-    StatusEntry(Key parent, String watcherId, Executor eventLoop) {
+    StatusEntry(Key parent, String watcherId, Executor executor) {
         this.parent = parent;
         this.watcherId = watcherId;
-        this.eventLoop = eventLoop;
+        this.executor = executor;
     }
 
     /** Continues with another session. The entry of the last one no longer exists. */
@@ -60,19 +60,20 @@ final class StatusEntry {
         }
     }
 
-    void publish(
-            String owner,
-            long revision,
-            ConfigSnapshot.@Nullable Origin origin,
-            ConfigPublisher.Status.@Nullable Refusal refusal) {
-        Fields fields = new Fields().put("owner", owner).put("revision", revision);
-        if (origin != null) {
-            fields.put("origin", origin.name());
-        }
-        if (refusal != null) {
-            fields.put("refused", refusal.revision()).put("reason", printable(refusal.reason(), MAX_REASON));
-        }
-        wanted = fields.format(HEADING);
+    /** Returns the value of a status entry. */
+    static Bytes format(
+            String owner, Optional<? extends ConfigSnapshot<?>> current, Optional<ConfigWatcher.Rejection> rejection) {
+        Fields fields = new Fields().put("owner", owner).put("revision", -1);
+        current.ifPresent(snapshot -> fields.put("revision", snapshot.revision())
+                .put("origin", snapshot.origin().name()));
+        rejection.ifPresent(refused -> fields.put("refused", refused.revision())
+                .put("reason", printable(String.join("; ", refused.reasons()), MAX_REASON)));
+        return fields.format(HEADING);
+    }
+
+    /** Writes a value of {@link #format}, as soon as there is a session. */
+    void publish(Bytes value) {
+        wanted = value;
         write();
     }
 
@@ -114,7 +115,7 @@ final class StatusEntry {
         }
         writing = true;
         Failures.commit(current, commit.build())
-                .whenComplete((result, failure) -> eventLoop.execute(() -> {
+                .whenComplete((result, failure) -> executor.execute(() -> {
                     if (current == session) {
                         writing = false;
                         wrote(current, value, failure);
@@ -141,7 +142,7 @@ final class StatusEntry {
         } else if (cause instanceof BackendUnavailableException) {
             // Without its status, a publisher would take this instance for absent or outdated.
             pausing = true;
-            Failures.retryLater(on, () -> eventLoop.execute(this::resume));
+            Failures.retryLater(on, () -> executor.execute(this::resume));
         } else {
             log.debug("The status of a configuration was not published; the next change tries again", cause);
         }

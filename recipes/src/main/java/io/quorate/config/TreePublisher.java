@@ -17,14 +17,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Publishes a configuration as a subtree of entries, whose root contains a {@link Head}. */
-public final class TreePublisher implements ConfigPublisher {
+final class TreePublisher implements ConfigPublisher {
 
     private final RecipeContext context;
     private final String name;
     private final ConfigKeys keys;
 
-    /** Creates the publisher of the configuration of a name. */
-    public TreePublisher(RecipeContext context, String name) {
+    TreePublisher(RecipeContext context, String name) {
         this.context = context;
         this.name = name;
         this.keys = ConfigKeys.of(name);
@@ -37,7 +36,7 @@ public final class TreePublisher implements ConfigPublisher {
 
     @Override
     public CompletableFuture<ConfigPublisher.Content> currentAsync() {
-        return context.onCallbackExecutor(call(this::readCurrent));
+        return context.onCallbackExecutor(context.call(this::readCurrent));
     }
 
     @Override
@@ -57,7 +56,7 @@ public final class TreePublisher implements ConfigPublisher {
 
     @Override
     public CompletableFuture<List<ConfigPublisher.Publication>> historyAsync() {
-        return context.onCallbackExecutor(call(this::readHistory));
+        return context.onCallbackExecutor(context.call(this::readHistory));
     }
 
     @Override
@@ -77,7 +76,7 @@ public final class TreePublisher implements ConfigPublisher {
 
     @Override
     public CompletableFuture<ConfigPublisher.Difference> diffAsync(long from, long to) {
-        return context.onCallbackExecutor(call(session -> readDifference(session, from, to)));
+        return context.onCallbackExecutor(context.call(session -> readDifference(session, from, to)));
     }
 
     @Override
@@ -87,7 +86,7 @@ public final class TreePublisher implements ConfigPublisher {
 
     @Override
     public CompletableFuture<ConfigPublisher.Status> statusAsync() {
-        return context.onCallbackExecutor(call(this::readStatus));
+        return context.onCallbackExecutor(context.call(this::readStatus));
     }
 
     @Override
@@ -102,7 +101,7 @@ public final class TreePublisher implements ConfigPublisher {
 
     private CompletableFuture<ConfigPublisher.Publication> publishing(ConfigUpdate update) {
         update.changes().keySet().forEach(this::check);
-        return call(session -> new Publish(session, keys, update).begin());
+        return context.call(session -> new Publish(session, keys, update).begin());
     }
 
     /** Refuses an invalid key before anything is sent. */
@@ -116,7 +115,7 @@ public final class TreePublisher implements ConfigPublisher {
     private CompletableFuture<ConfigPublisher.Publication> rollingBack(long revision, String author) {
         // Checks the author before it reads anything.
         String checked = ConfigUpdate.create().by(author).author();
-        return call(session -> contentAt(session, revision).thenCompose(content -> {
+        return context.call(session -> contentAt(session, revision).thenCompose(content -> {
             ConfigUpdate rollback =
                     ConfigUpdate.replaceAll(content.entries()).by(checked).because("Roll back to revision " + revision);
             return new Publish(session, keys, rollback).begin();
@@ -203,12 +202,8 @@ public final class TreePublisher implements ConfigPublisher {
         return entry.optionalValue().flatMap(PublicationRecord::parse);
     }
 
-    private <R> CompletableFuture<R> call(Function<Session, CompletableFuture<R>> operation) {
-        return context.call(operation);
-    }
-
     private <R> R ask(Function<Session, CompletableFuture<R>> question, String what) throws InterruptedException {
-        return context.await(what + " configuration '" + name + "'", () -> call(question));
+        return context.await(what + " configuration '" + name + "'", () -> context.call(question));
     }
 
     private ConfigPublisher.Publication awaitWrite(Supplier<CompletableFuture<ConfigPublisher.Publication>> write)

@@ -3,46 +3,30 @@ package io.quorate.config;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import org.junit.jupiter.api.Test;
 
-/** The options of a watcher and an update refuse invalid values when they are built. */
+/** The builder of a watcher and an update refuse invalid values at once. */
 final class ConfigInputTest {
 
-    private static final ConfigOptions<ConfigEntries> OPTIONS =
-            ConfigOptions.builder(ConfigCodec.raw()).build();
-    private static final Path FILE = Path.of("override.properties");
+    private final ConfigWatcher.Builder<ConfigEntries> builder = ConfigWatcher.builder("shop", ConfigCodec.raw());
 
     @Test
     void timeOutOfItsRangeIsRefusedByName() {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> OPTIONS.toBuilder()
-                        .patience(ChronoUnit.FOREVER.getDuration())
-                        .build())
-                .withMessageStartingWith("patience must be between PT0S and PT8760H");
+                .isThrownBy(() -> builder.fallbackDelay(ChronoUnit.FOREVER.getDuration()))
+                .withMessageStartingWith("fallbackDelay must be between PT0S and PT8760H");
         assertThatIllegalArgumentException()
-                .isThrownBy(
-                        () -> OPTIONS.toBuilder().patience(Duration.ofNanos(-1)).build())
-                .withMessageStartingWith("patience must be between PT0S and PT8760H");
+                .isThrownBy(() -> builder.fallbackDelay(Duration.ofNanos(-1)))
+                .withMessageStartingWith("fallbackDelay must be between PT0S and PT8760H");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> OPTIONS.toBuilder()
-                        .overrideFile(FILE)
-                        .overridePollInterval(ChronoUnit.FOREVER.getDuration())
-                        .build())
+                .isThrownBy(() -> builder.overridePollInterval(ChronoUnit.FOREVER.getDuration()))
                 .withMessageStartingWith("overridePollInterval must be between PT0.001S and PT8760H");
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> OPTIONS.toBuilder()
-                        .overrideFile(FILE)
-                        .overridePollInterval(Duration.ZERO)
-                        .build())
+                .isThrownBy(() -> builder.overridePollInterval(Duration.ZERO))
                 .withMessageStartingWith("overridePollInterval must be between PT0.001S and PT8760H");
-        assertThatCode(() -> OPTIONS.toBuilder()
-                        .patience(Duration.ZERO)
-                        .overrideFile(FILE)
-                        .overridePollInterval(Duration.ofMillis(1))
-                        .build())
+        assertThatCode(() -> builder.fallbackDelay(Duration.ZERO).overridePollInterval(Duration.ofMillis(1)))
                 .doesNotThrowAnyException();
     }
 

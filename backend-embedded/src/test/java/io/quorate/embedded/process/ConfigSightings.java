@@ -1,7 +1,6 @@
 package io.quorate.embedded.process;
 
 import io.quorate.Quorate;
-import io.quorate.config.ConfigOptions;
 import io.quorate.config.ConfigWatcher;
 import java.util.List;
 import java.util.function.Consumer;
@@ -16,13 +15,13 @@ final class ConfigSightings {
 
     /** Reports each new snapshot. */
     static void watch(Quorate quorate, Consumer<String> output) {
-        ConfigWatcher<List<String>> watcher = quorate.watchConfig(
-                NAME,
-                ConfigOptions.builder(entries -> KEYS.stream()
+        ConfigWatcher<List<String>> watcher = ConfigWatcher.builder(
+                        NAME,
+                        entries -> KEYS.stream()
                                 .map(key -> entries.text(key).orElse("-"))
                                 .distinct()
                                 .toList())
-                        .build());
+                .start(quorate);
         var unused = watcher.onChange(
                 change -> output.accept("! seen " + change.after().revision() + " "
                         + String.join(",", change.after().value())));

@@ -11,7 +11,6 @@ import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigEntries;
-import io.quorate.config.ConfigOptions;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
 import java.time.Duration;
@@ -33,9 +32,6 @@ import org.junit.jupiter.api.Test;
  * the same tree in the same run.
  */
 class ConfigRoundTripsTest {
-
-    private static final ConfigOptions<ConfigEntries> RAW =
-            ConfigOptions.builder(ConfigCodec.raw()).publishStatus(false).build();
 
     private static @Nullable ZooKeeperServers servers;
 
@@ -60,7 +56,7 @@ class ConfigRoundTripsTest {
                 Quorate client = openQuorate(proxy.connectString(), Key.of("counted"))) {
             client.session().get(10, TimeUnit.SECONDS);
             Recording load = proxy.startCounting();
-            ConfigWatcher<ConfigEntries> watcher = client.watchConfig("app", RAW);
+            ConfigWatcher<ConfigEntries> watcher = rawWatcher().start(client);
             assertThat(watcher.await(Duration.ofSeconds(10)).value().size()).isEqualTo(120);
             ours = load.stop();
 
@@ -121,7 +117,7 @@ class ConfigRoundTripsTest {
             client.session().get(10, TimeUnit.SECONDS);
             String tree = "/many/config/app";
             long start = System.nanoTime();
-            ConfigWatcher<ConfigEntries> watcher = client.watchConfig("app", RAW);
+            ConfigWatcher<ConfigEntries> watcher = rawWatcher().start(client);
             assertThat(watcher.await(Duration.ofSeconds(60)).value().size()).isEqualTo(10_000);
             long ours = System.nanoTime() - start;
             watcher.close();
@@ -201,5 +197,9 @@ class ConfigRoundTripsTest {
         cache.start();
         assertThat(initialized.await(60, TimeUnit.SECONDS)).isTrue();
         return cache;
+    }
+
+    private static ConfigWatcher.Builder<ConfigEntries> rawWatcher() {
+        return ConfigWatcher.builder("app", ConfigCodec.raw()).publishStatus(false);
     }
 }

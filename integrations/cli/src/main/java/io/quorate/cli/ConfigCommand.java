@@ -3,7 +3,6 @@ package io.quorate.cli;
 import io.quorate.Quorate;
 import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigEntries;
-import io.quorate.config.ConfigOptions;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigPublisher.Content;
 import io.quorate.config.ConfigPublisher.Publication;
@@ -106,12 +105,11 @@ final class ConfigCommand implements Runnable {
 
     @Command(description = "Prints the configuration now and after each change, until it is interrupted.")
     int watch(@Parameters(paramLabel = "NAME", description = NAME) String name) throws InterruptedException {
-        ConfigOptions<ConfigEntries> options = ConfigOptions.builder(ConfigCodec.raw())
-                // This process does not run the configuration.
-                .publishStatus(false)
-                .build();
         try (Quorate quorate = parent.open();
-                ConfigWatcher<ConfigEntries> watcher = quorate.watchConfig(name, options)) {
+                ConfigWatcher<ConfigEntries> watcher = ConfigWatcher.builder(
+                                name, ConfigCodec.raw()) // This process does not run the configuration.
+                        .publishStatus(false)
+                        .start(quorate)) {
             watcher.onChange(change -> {
                 print(change.after().revision(), change.after().value());
                 spec.commandLine().getOut().flush();

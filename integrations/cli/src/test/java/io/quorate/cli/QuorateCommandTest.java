@@ -9,7 +9,6 @@ import io.quorate.Subscription;
 import io.quorate.Watcher;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.config.ConfigEntries;
-import io.quorate.config.ConfigOptions;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.EnsembleMember;
 import io.quorate.embedded.MemberOptions;
@@ -313,7 +312,7 @@ final class QuorateCommandTest {
     void instanceThatRefusesTheConfigurationIsShown() throws Exception {
         client.configPublisher("shop")
                 .publish(io.quorate.config.ConfigUpdate.create().set("limit", "many"));
-        client.watchConfig("shop", ConfigOptions.builder(Shop.class).build());
+        client.watchConfig("shop", Shop.class);
         await().atMost(PATIENCE)
                 .until(() -> !client.configPublisher("shop").status().refusing().isEmpty());
 

@@ -5,7 +5,6 @@ import io.quorate.Quorate;
 import io.quorate.Subscription;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreakerOptions;
-import io.quorate.config.ConfigOptions;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.job.JobOptions;
 import io.quorate.job.Schedule;
@@ -52,8 +51,7 @@ final class BusyShop implements AutoCloseable {
                             "carts", 64, BusyShop::serve, ShardOptions.builder().build())
                     .start();
             startJobs(each);
-            each.watchConfig("shop/limits", ConfigOptions.builder(Shop.class).build())
-                    .await(PATIENCE);
+            each.watchConfig("shop/limits", Shop.class).await(PATIENCE);
         }
         first.configPublisher("shop/limits")
                 .publish(ConfigUpdate.create().set("limit", "many").by("jonas").because("the sale begins"));

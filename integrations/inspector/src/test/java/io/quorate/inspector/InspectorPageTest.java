@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.Quorate;
-import io.quorate.config.ConfigOptions;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.lease.LockLease;
@@ -199,9 +198,7 @@ final class InspectorPageTest {
                 .configPublisher("shop")
                 .publish(ConfigUpdate.create().set("limit", "5").by("maria").because("first version"));
         for (int i = 0; i < 3; i++) {
-            clients.get(i)
-                    .watchConfig("shop", ConfigOptions.builder(Shop.class).build())
-                    .await(PATIENCE);
+            clients.get(i).watchConfig("shop", Shop.class).await(PATIENCE);
         }
         clients.get(0)
                 .configPublisher("shop")

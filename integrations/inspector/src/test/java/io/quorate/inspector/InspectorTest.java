@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.Bytes;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.Quorate;
-import io.quorate.config.ConfigOptions;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.job.Schedule;
@@ -195,7 +194,7 @@ final class InspectorTest {
     void instanceThatRefusesAConfigurationIsShownWithTheReason() throws Exception {
         ana.configPublisher("shop").publish(ConfigUpdate.create().set("limit", "5"));
         long good = ana.configPublisher("shop").current().revision();
-        ana.watchConfig("shop", ConfigOptions.builder(Shop.class).build()).await(PATIENCE);
+        ana.watchConfig("shop", Shop.class).await(PATIENCE);
         ana.configPublisher("shop")
                 .publish(ConfigUpdate.create().set("limit", "many").because("a typing error"));
 

@@ -2,11 +2,12 @@ package io.quorate.spring;
 
 import io.quorate.Quorate;
 import io.quorate.TimeoutExceededException;
-import io.quorate.config.ConfigOptions;
+import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigWatcher;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -19,27 +20,28 @@ public final class ConfigWatchers {
 
     private final Quorate quorate;
     private final Function<Object, List<String>> constraints;
-    private final Optional<Duration> patience;
+    private final Optional<Duration> startTimeout;
 
     /**
-     * Creates it.
+     * Creates a factory of watchers on a client.
      *
      * @param constraints returns the violations of a value
-     * @param patience how long to wait for the first value; empty if the application starts without it
+     * @param startTimeout how long to wait for the first value; empty if the application starts without it
      */
-    ConfigWatchers(Quorate quorate, Function<Object, List<String>> constraints, Optional<Duration> patience) {
+    ConfigWatchers(Quorate quorate, Function<Object, List<String>> constraints, Optional<Duration> startTimeout) {
         this.quorate = quorate;
         this.constraints = constraints;
-        this.patience = patience;
+        this.startTimeout = startTimeout;
     }
 
     /**
-     * Watches a configuration that is a record, with default options. See {@link #watch(String, ConfigOptions)}.
+     * Watches a configuration that is a record, with the default settings. See {@link #watch(String, ConfigCodec,
+     * Consumer)}.
      *
      * @throws InterruptedException if the thread is interrupted while it waits
      */
     public <T extends Record> ConfigWatcher<T> watch(String name, Class<T> type) throws InterruptedException {
-        return watch(name, ConfigOptions.builder(type).build());
+        return watch(name, ConfigCodec.ofRecord(type), builder -> {});
     }
 
     /**
@@ -47,14 +49,17 @@ public final class ConfigWatchers {
      * one. With {@code quorate.start=lazily} it does not wait.
      *
      * @param name the name, as for {@link Quorate#watchConfig}
+     * @param customizer changes the settings, such as the last good file
      * @throws InterruptedException if the thread is interrupted while it waits
      */
-    public <T> ConfigWatcher<T> watch(String name, ConfigOptions<T> options) throws InterruptedException {
-        ConfigWatcher<T> watcher = quorate.watchConfig(
-                name, options.toBuilder().validator(constraints).build());
-        if (patience.isPresent()) {
+    public <T> ConfigWatcher<T> watch(String name, ConfigCodec<T> codec, Consumer<ConfigWatcher.Builder<T>> customizer)
+            throws InterruptedException {
+        ConfigWatcher.Builder<T> builder = ConfigWatcher.builder(name, codec);
+        customizer.accept(builder);
+        ConfigWatcher<T> watcher = builder.validator(constraints).start(quorate);
+        if (startTimeout.isPresent()) {
             try {
-                watcher.await(patience.get());
+                watcher.await(startTimeout.get());
             } catch (TimeoutExceededException e) {
                 watcher.close();
                 throw new StartException(

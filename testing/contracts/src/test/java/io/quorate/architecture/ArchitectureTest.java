@@ -15,7 +15,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
     private static final Set<String> CLOCK_READERS = Set.of(
             "io.quorate.spi.Ticker",
             // The default of the clock that stamps snapshots for display.
-            "io.quorate.config.ConfigOptions",
+            "io.quorate.config.ConfigWatcher",
             // The default of the clock that due times are compared with.
             "io.quorate.job.JobOptions");
     private static final Set<String> THREAD_OWNERS = Set.of("io.quorate.client.CallbackThreads");

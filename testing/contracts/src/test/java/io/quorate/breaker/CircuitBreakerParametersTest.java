@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.quorate.Quorate;
-import io.quorate.config.ConfigOptions;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
 import io.quorate.spi.testing.ModelFixture;
@@ -140,10 +139,10 @@ final class CircuitBreakerParametersTest {
         Quorate client =
                 model.await(Quorate.builder().callbackExecutor(Runnable::run).openAsync(model.backend()));
         CircuitBreaker breaker = client.circuitBreaker("payments");
-        ConfigWatcher<CircuitBreakerOptions> watcher = client.watchConfig(
-                "breakers/payments", ConfigOptions.builder(DEFAULTS.codec()).build());
+        ConfigWatcher<CircuitBreakerOptions> watcher =
+                ConfigWatcher.builder("breakers/payments", DEFAULTS.codec()).start(client);
         watcher.onChange(change -> breaker.reconfigure(change.after().value()));
-        model.await(watcher.first());
+        model.await(watcher.awaitAsync(any -> true));
         assertThat(breaker.options()).isEqualTo(DEFAULTS);
 
         model.await(client.configPublisher("breakers/payments")

@@ -3,7 +3,6 @@ package io.quorate.breaker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
-import io.quorate.config.ConfigOptions;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
 import io.quorate.spi.testing.ModelFixture;
@@ -33,8 +32,7 @@ final class LiveCircuitBreakerOptionsTest {
     void follow() {
         client = model.await(Quorate.builder().callbackExecutor(Runnable::run).openAsync(model.backend()));
         breaker = client.circuitBreaker("payments");
-        watcher = client.watchConfig(
-                "breakers/payments", ConfigOptions.builder(DEFAULTS.codec()).build());
+        watcher = ConfigWatcher.builder("breakers/payments", DEFAULTS.codec()).start(client);
         watcher.onChange(change -> breaker.reconfigure(change.after().value()));
     }
 

@@ -25,9 +25,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ConfigDeploymentTest extends RecipeContract {
 
     private static final String NAME = "shop";
-    private static final ConfigOptions<Limit> POSITIVE = ConfigOptions.builder(Limit.class)
-            .require(limit -> limit.max() > 0, "max is not positive")
-            .build();
 
     record Limit(int max) {}
 
@@ -51,17 +48,16 @@ final class ConfigDeploymentTest extends RecipeContract {
         AtomicBoolean down = new AtomicBoolean();
         ConfigCodec<Limit> codec = entries -> {
             failIf(down.get() && fault.equals("codec throws"));
-            return POSITIVE.codec().decode(entries);
+            return ConfigCodec.ofRecord(Limit.class).decode(entries);
         };
-        ConfigOptions<Limit> options = ConfigOptions.builder(codec)
+        ConfigWatcher.Builder<Limit> builder = ConfigWatcher.builder(NAME, codec)
                 .validator(limit -> {
                     failIf(down.get() && fault.equals("validator throws"));
                     return down.get() ? List.of("the database does not answer") : List.of();
-                })
-                .build();
+                });
         Quorate client = open("a");
         publish(client, 1);
-        ConfigWatcher<Limit> watcher = started(client, options);
+        ConfigWatcher<Limit> watcher = started(client, builder);
         List<ConfigWatcher.Rejection> rejections = new ArrayList<>();
         watcher.onRejection(rejections::add);
 
@@ -84,11 +80,8 @@ final class ConfigDeploymentTest extends RecipeContract {
         AtomicInteger validations = new AtomicInteger();
         Quorate client = open("a");
         publish(client, 1);
-        ConfigWatcher<Limit> watcher = started(
-                client,
-                POSITIVE.toBuilder()
-                        .require(limit -> validations.incrementAndGet() > 0, "never")
-                        .build());
+        ConfigWatcher<Limit> watcher =
+                started(client, positiveLimit().require(limit -> validations.incrementAndGet() > 0, "never"));
         List<Integer> adopted = new ArrayList<>();
         watcher.onChange(change -> adopted.add(change.after().value().max()));
         publish(client, -1);
@@ -112,13 +105,13 @@ final class ConfigDeploymentTest extends RecipeContract {
         Quorate operator = open("operator");
         long good = publish(operator, 1);
         publish(operator, -1);
-        ConfigWatcher<Limit> watcher = open("a").watchConfig(NAME, POSITIVE);
+        ConfigWatcher<Limit> watcher = positiveLimit().start(open("a"));
         pass(30);
         assertThat(status(operator).toString()).contains("a run none: max is not positive");
 
         await(operator.configPublisher(NAME).rollbackToAsync(good, "ana"));
 
-        assertThat(await(watcher.first()).value()).isEqualTo(new Limit(1));
+        assertThat(await(watcher.awaitAsync(any -> true)).value()).isEqualTo(new Limit(1));
     }
 
     @Test
@@ -126,13 +119,13 @@ final class ConfigDeploymentTest extends RecipeContract {
         Quorate operator = open("operator");
         publish(operator, 1);
         Quorate killed = open("a");
-        ConfigWatcher<Limit> dead = started(killed, POSITIVE);
+        ConfigWatcher<Limit> dead = started(killed, positiveLimit());
         eventually(() -> status(operator).instances().size() == 1, "the status is published");
         Session old = session(killed);
         model.hang(old);
         dead.close();
         Quorate restarted = open("a");
-        started(restarted, POSITIVE);
+        started(restarted, positiveLimit());
         publish(operator, 2);
 
         pass(9);
@@ -148,9 +141,8 @@ final class ConfigDeploymentTest extends RecipeContract {
     void oldReleaseKeepsItsValueWhenANewKeyIsPublished() {
         Quorate client = open("old");
         publish(client, 1);
-        ConfigWatcher<Limit> old = started(client, POSITIVE);
-        ConfigWatcher<Limits> next =
-                started(open("new"), ConfigOptions.builder(Limits.class).build());
+        ConfigWatcher<Limit> old = started(client, positiveLimit());
+        ConfigWatcher<Limits> next = started(open("new"), ConfigWatcher.builder(NAME, Limits.class));
 
         await(client.configPublisher(NAME)
                 .publishAsync(ConfigUpdate.create().set("max", "5").set("min", "2")));
@@ -167,8 +159,7 @@ final class ConfigDeploymentTest extends RecipeContract {
         await(operator.configPublisher(NAME)
                 .publishAsync(ConfigUpdate.create().set("max", "5").set("min", "2")));
         Quorate client = open("a");
-        ConfigWatcher<Limits> watcher =
-                started(client, ConfigOptions.builder(Limits.class).build());
+        ConfigWatcher<Limits> watcher = started(client, ConfigWatcher.builder(NAME, Limits.class));
         Session session = session(client);
         model.cut(session);
 
@@ -180,15 +171,19 @@ final class ConfigDeploymentTest extends RecipeContract {
         assertThat(watcher.current().value()).isEqualTo(new Limits(5, 1));
     }
 
+    private static ConfigWatcher.Builder<Limit> positiveLimit() {
+        return ConfigWatcher.builder(NAME, Limit.class).require(limit -> limit.max() > 0, "max is not positive");
+    }
+
     private static void failIf(boolean fails) {
         if (fails) {
             throw new IllegalStateException("the database is down");
         }
     }
 
-    private <T> ConfigWatcher<T> started(Quorate client, ConfigOptions<T> options) {
-        ConfigWatcher<T> watcher = client.watchConfig(NAME, options);
-        await(watcher.first());
+    private <T> ConfigWatcher<T> started(Quorate client, ConfigWatcher.Builder<T> builder) {
+        ConfigWatcher<T> watcher = builder.start(client);
+        await(watcher.awaitAsync(any -> true));
         return watcher;
     }
 

@@ -86,7 +86,7 @@ final class EditorTextTest {
                 (key, value) -> lines.append(key).append(" = ").append(value).append('\n'));
         Path file = Files.write(directory.resolve("override"), saved.bytes(lines.toString()));
 
-        assertThat(read(ConfigOptions.builder(Shop.class).overrideFile(file).build()))
+        assertThat(read(ConfigWatcher.builder("shop", Shop.class).overrideFile(file)))
                 .isEqualTo(SHOP);
     }
 
@@ -95,7 +95,7 @@ final class EditorTextTest {
     void firstCommentOfAnOverrideFileIsNoKey(Saved saved) throws IOException {
         Path file = Files.write(directory.resolve("override"), saved.bytes("# of ana\nname = x\nmax = 1\n"));
 
-        assertThat(read(ConfigOptions.builder(Small.class).overrideFile(file).build()))
+        assertThat(read(ConfigWatcher.builder("shop", Small.class).overrideFile(file)))
                 .isEqualTo(new Small("x", 1));
     }
 
@@ -104,8 +104,7 @@ final class EditorTextTest {
     void overridingDocumentIsReadHoweverItWasSaved(Saved saved) throws IOException {
         Path file = Files.write(directory.resolve("override"), saved.bytes(JSON));
 
-        assertThat(read(documents().toBuilder().overrideFile(file).build()))
-                .isEqualTo("{\"name\":\"Größe\",\"max\":8}");
+        assertThat(read(documents().overrideFile(file))).isEqualTo("{\"name\":\"Größe\",\"max\":8}");
     }
 
     @ParameterizedTest
@@ -119,7 +118,7 @@ final class EditorTextTest {
         }
         model.await(client.configPublisher("shop").publishAsync(update));
 
-        assertThat(read(ConfigOptions.builder(Shop.class).build())).isEqualTo(SHOP);
+        assertThat(read(ConfigWatcher.builder("shop", Shop.class))).isEqualTo(SHOP);
     }
 
     @ParameterizedTest
@@ -171,14 +170,14 @@ final class EditorTextTest {
         model.await(client.configPublisher("shop")
                 .publishAsync(ConfigUpdate.create().setAll(Map.of("\uFEFFname", "x", "max", "1"))));
 
-        assertThat(read(ConfigOptions.builder(Small.class).build())).isEqualTo(new Small("x", 1));
+        assertThat(read(ConfigWatcher.builder("shop", Small.class))).isEqualTo(new Small("x", 1));
     }
 
     @Test
     void fileInAnotherEncodingIsRefusedWithAdvice() throws IOException {
         Path file = Files.write(directory.resolve("override"), "name=Größe\n".getBytes(StandardCharsets.ISO_8859_1));
-        ConfigWatcher<Shop> watcher = client.watchConfig(
-                "shop", ConfigOptions.builder(Shop.class).overrideFile(file).build());
+        ConfigWatcher<Shop> watcher =
+                ConfigWatcher.builder("shop", Shop.class).overrideFile(file).start(client);
 
         model.eventually(() -> watcher.rejection().isPresent(), "the file is refused");
         assertThat(watcher.rejection().orElseThrow().reasons())
@@ -190,8 +189,8 @@ final class EditorTextTest {
     @Test
     void unreadableFileIsReportedOnceWhateverItsName() throws IOException {
         Path file = Files.createDirectory(directory.resolve("over\nride\u202e"));
-        ConfigWatcher<Small> watcher = client.watchConfig(
-                "shop", ConfigOptions.builder(Small.class).overrideFile(file).build());
+        ConfigWatcher<Small> watcher =
+                ConfigWatcher.builder("shop", Small.class).overrideFile(file).start(client);
         List<ConfigWatcher.Rejection> rejections = new ArrayList<>();
         watcher.onRejection(rejections::add);
 
@@ -203,9 +202,9 @@ final class EditorTextTest {
     @Test
     void fileThatIsRepairedIsNoLongerRefused() throws IOException {
         Path file = Files.writeString(directory.resolve("override"), "name=x\nmax=1\n");
-        ConfigWatcher<Small> watcher = client.watchConfig(
-                "shop", ConfigOptions.builder(Small.class).overrideFile(file).build());
-        model.await(watcher.first());
+        ConfigWatcher<Small> watcher =
+                ConfigWatcher.builder("shop", Small.class).overrideFile(file).start(client);
+        model.await(watcher.awaitAsync(any -> true));
 
         Files.writeString(file, "name=\\u12\nmax=1\n");
         model.eventually(() -> watcher.rejection().isPresent(), "the file is refused");
@@ -219,20 +218,18 @@ final class EditorTextTest {
         Path file = directory.resolve("override");
         Files.writeString(file, "escaped = a\\ \nboth = b\\  \nfolder = C:\\\\shop\\\\  \n");
 
-        assertThat(read(ConfigOptions.builder(ConfigCodec.raw())
-                        .overrideFile(file)
-                        .build()))
+        assertThat(read(ConfigWatcher.builder("shop", ConfigCodec.raw()).overrideFile(file)))
                 .isEqualTo(ConfigEntries.ofText(Map.of("escaped", "a ", "both", "b ", "folder", "C:\\shop\\")));
     }
 
     /** Documents without their white space. */
-    private static ConfigOptions<String> documents() {
+    private static ConfigWatcher.Builder<String> documents() {
         ConfigCodec<String> codec =
                 entries -> entries.text(ConfigEntries.DOCUMENT).orElseThrow().replaceAll("\\s", "");
-        return ConfigOptions.builder(codec).singleEntry(true).build();
+        return ConfigWatcher.builder("shop", codec).singleEntry(true);
     }
 
-    private <T> T read(ConfigOptions<T> options) {
-        return model.await(client.watchConfig("shop", options).first()).value();
+    private <T> T read(ConfigWatcher.Builder<T> builder) {
+        return model.await(builder.start(client).awaitAsync(any -> true)).value();
     }
 }

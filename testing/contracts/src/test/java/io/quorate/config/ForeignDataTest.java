@@ -56,9 +56,9 @@ final class ForeignDataTest {
     void headThatIsNotUnderstoodIsRefusedWithItsReason(String head) {
         publish(1);
         ConfigWatcher<Limit> watcher = watch();
-        ConfigWatcher<ConfigEntries> document = client.watchConfig(
-                "shop",
-                ConfigOptions.builder(ConfigCodec.raw()).singleEntry(true).build());
+        ConfigWatcher<ConfigEntries> document = ConfigWatcher.builder("shop", ConfigCodec.raw())
+                .singleEntry(true)
+                .start(client);
         Bytes good = model.await(session.get(ROOT, Read.LATEST))
                 .flatMap(Entry::optionalValue)
                 .orElseThrow();
@@ -153,9 +153,8 @@ final class ForeignDataTest {
     }
 
     private ConfigWatcher<Limit> watch() {
-        ConfigWatcher<Limit> watcher =
-                client.watchConfig("shop", ConfigOptions.builder(Limit.class).build());
-        model.await(watcher.first());
+        ConfigWatcher<Limit> watcher = client.watchConfig("shop", Limit.class);
+        model.await(watcher.awaitAsync(any -> true));
         return watcher;
     }
 

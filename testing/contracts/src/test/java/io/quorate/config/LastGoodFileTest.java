@@ -38,11 +38,11 @@ final class LastGoodFileTest {
     /** The published configuration may be good or bad, or there may be none: in each case the backend has answered. */
     @ParameterizedTest
     @ValueSource(strings = {"1", "-1", "many", ""})
-    void fileIsUsedOnlyIfTheBackendIsSilentForLongerThanThePatience(String published) throws IOException {
+    void fileIsUsedOnlyIfTheBackendIsSilentBeyondTheDelay(String published) throws IOException {
         for (long seed = 1; seed <= 40; seed++) {
             ModelFixture model = new ModelFixture(seed, Duration.ofMillis(2));
             RandomGenerator random = model.time().random();
-            Duration patience = Duration.ofMillis(200 + random.nextInt(3_000));
+            Duration fallbackDelay = Duration.ofMillis(200 + random.nextInt(3_000));
             Duration silence = Duration.ofMillis(random.nextInt(6_000));
             Path path = directory.resolve("last-good-" + seed);
             new LastGoodConfig(path, NAME)
@@ -51,26 +51,23 @@ final class LastGoodFileTest {
 
             Quorate client = options(model).openLazily(silentFor(silence, model));
             List<Integer> seen = new ArrayList<>();
-            client.watchConfig(
-                            NAME,
-                            limits().toBuilder()
-                                    .lastGoodFile(path)
-                                    .patience(patience)
-                                    .build())
+            limits().lastGoodFile(path)
+                    .fallbackDelay(fallbackDelay)
+                    .start(client)
                     .onChange(change -> seen.add(change.after().value().max()));
             model.time().advance(Duration.ofSeconds(10));
 
             List<Integer> expected = new ArrayList<>();
-            if (silence.compareTo(patience) > 0) {
+            if (silence.compareTo(fallbackDelay) > 0) {
                 expected.add(IN_THE_FILE);
             }
             if (published.equals("1")) {
                 expected.add(1);
             }
-            boolean isClose = silence.minus(patience).abs().compareTo(Duration.ofMillis(100)) < 0;
+            boolean isClose = silence.minus(fallbackDelay).abs().compareTo(Duration.ofMillis(100)) < 0;
             if (!isClose) {
                 assertThat(seen)
-                        .as("seed %d, silent for %s, patience %s", seed, silence, patience)
+                        .as("seed %d, silent for %s, fallbackDelay %s", seed, silence, fallbackDelay)
                         .isEqualTo(expected);
             }
             model.await(client.closeAsync());
@@ -86,13 +83,10 @@ final class LastGoodFileTest {
         Path path = directory.resolve("last-good");
         Path override = directory.resolve("override");
         Quorate client = model.await(options(model).openAsync(model.backend()));
-        client.watchConfig(
-                NAME,
-                limits().toBuilder()
-                        .lastGoodFile(path)
-                        .overrideFile(override)
-                        .overridePollInterval(Duration.ofMillis(50))
-                        .build());
+        limits().lastGoodFile(path)
+                .overrideFile(override)
+                .overridePollInterval(Duration.ofMillis(50))
+                .start(client);
         Map<Long, ConfigEntries> published = new HashMap<>();
         for (int i = 0; i < 60; i++) {
             switch (random.nextInt(5)) {
@@ -124,10 +118,8 @@ final class LastGoodFileTest {
         model.close();
     }
 
-    private static ConfigOptions<Limit> limits() {
-        return ConfigOptions.builder(Limit.class)
-                .require(limit -> limit.max() >= 0, "max is negative")
-                .build();
+    private static ConfigWatcher.Builder<Limit> limits() {
+        return ConfigWatcher.builder(NAME, Limit.class).require(limit -> limit.max() >= 0, "max is negative");
     }
 
     private static Quorate.Builder options(ModelFixture model) {

@@ -84,18 +84,18 @@ final class ThrowingUserCodeTest {
                     .sessionTimeout(model.sessionTimeout())
                     .callbackExecutor(callbacks)
                     .openLazily(model.backend());
-            this.watcher = client.watchConfig(NAME, options());
+            this.watcher = builder().start(client);
             watcher.onChange(change -> at(UserCode.CHANGE_LISTENER));
             watcher.onRejection(rejection -> at(UserCode.REJECTION_LISTENER));
         }
 
-        private ConfigOptions<Limit> options() {
+        private ConfigWatcher.Builder<Limit> builder() {
             ConfigCodec<Limit> codec = ConfigCodec.ofRecord(Limit.class);
             ConfigCodec<Limit> throwing = entries -> {
                 at(UserCode.CODEC);
                 return codec.decode(entries);
             };
-            return ConfigOptions.builder(throwing)
+            return ConfigWatcher.builder(NAME, throwing)
                     .validator(limit -> {
                         at(UserCode.VALIDATOR);
                         return limit.max() < 0 ? List.of("max is negative") : List.of();
@@ -105,8 +105,7 @@ final class ThrowingUserCodeTest {
                         return Instant.EPOCH;
                     })
                     .overrideFile(overrides)
-                    .overridePollInterval(Duration.ofMillis(50))
-                    .build();
+                    .overridePollInterval(Duration.ofMillis(50));
         }
 
         private void at(UserCode here) {

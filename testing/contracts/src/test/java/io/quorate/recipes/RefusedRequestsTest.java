@@ -11,7 +11,6 @@ import io.quorate.Quorate;
 import io.quorate.Subscription;
 import io.quorate.barrier.Arrival;
 import io.quorate.breaker.CircuitBreaker;
-import io.quorate.config.ConfigOptions;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.group.Membership;
 import io.quorate.job.JobOptions;
@@ -156,9 +155,7 @@ final class RefusedRequestsTest extends RecipeContract {
         await(other.configPublisher(NAME).publishAsync(ConfigUpdate.create().set("size", "8")));
         Limited limited = new Limited(Kind.STORAGE);
         Subscription reached = limited.reach(0);
-        await(limited.client
-                .watchConfig(NAME, ConfigOptions.builder(Pool.class).build())
-                .first());
+        await(limited.client.watchConfig(NAME, Pool.class).awaitAsync(any -> true));
         passSeconds(3);
 
         reached.close();

@@ -2,7 +2,6 @@ package io.quorate.embedded.sim.recipes;
 
 import io.quorate.Key;
 import io.quorate.config.ConfigCodec;
-import io.quorate.config.ConfigOptions;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigSnapshot;
 import io.quorate.config.ConfigUpdate;
@@ -77,13 +76,10 @@ final class ConfigWorkload implements Workload {
                 entries.keys().forEach(key -> all.put(key, entries.text(key).orElse("")));
                 return new Content(number, all);
             };
-            this.watcher = client.quorate()
-                    .watchConfig(
-                            NAME,
-                            ConfigOptions.builder(codec)
-                                    .publishStatus(client.release() % 2 == 0)
-                                    .clock(() -> Instant.ofEpochMilli(engine.now() / 1_000))
-                                    .build());
+            this.watcher = ConfigWatcher.builder(NAME, codec)
+                    .publishStatus(client.release() % 2 == 0)
+                    .clock(() -> Instant.ofEpochMilli(engine.now() / 1_000))
+                    .start(client.quorate());
             this.publisher = client.quorate().configPublisher(NAME);
             var unused = watcher.onChange(change -> seen(change.after()));
         }

@@ -3,7 +3,6 @@ package io.quorate.samples.breaker;
 import io.quorate.Quorate;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreakerOptions;
-import io.quorate.config.ConfigOptions;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
 import io.quorate.samples.support.BackendArgument;
@@ -39,8 +38,8 @@ public final class ReconfiguredBreaker {
     }
 
     private static void configureLive(Quorate quorate, CircuitBreaker breaker) throws InterruptedException {
-        try (ConfigWatcher<CircuitBreakerOptions> watcher = quorate.watchConfig(
-                "breakers/orders", ConfigOptions.builder(CONFIG.codec()).build())) {
+        try (ConfigWatcher<CircuitBreakerOptions> watcher =
+                ConfigWatcher.builder("breakers/orders", CONFIG.codec()).start(quorate)) {
             CountDownLatch changed = new CountDownLatch(1);
             watcher.onChange(change -> {
                 breaker.reconfigure(change.after().value());

@@ -1,7 +1,6 @@
 package io.quorate.samples.config;
 
 import io.quorate.Quorate;
-import io.quorate.config.ConfigOptions;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
@@ -47,27 +46,27 @@ public final class LiveConfiguration {
                     .by("ana")
                     .because("the shop opens"));
 
-            ConfigOptions<Shop> options = ConfigOptions.builder(Shop.class)
+            try (ConfigWatcher<Shop> watcher = ConfigWatcher.builder("shop", Shop.class)
                     .require(shop -> shop.pool().minSize() <= shop.pool().maxSize(), "pool: minSize is above maxSize")
-                    .build();
-            try (ConfigWatcher<Shop> watcher = quorate.watchConfig("shop", options)) {
+                    .start(quorate)) {
                 System.out.println(
                         "runs     " + watcher.await(Duration.ofSeconds(10)).value());
-                BlockingQueue<String> told = new LinkedBlockingQueue<>();
-                watcher.onChange(change -> told.add("changed  " + change.changedKeys()));
-                watcher.onRejection(rejection -> told.add("refused  " + rejection.reasons()));
-                tell(told);
+                BlockingQueue<String> reports = new LinkedBlockingQueue<>();
+                watcher.onChange(
+                        change -> reports.add("changed  " + change.after().changedKeys()));
+                watcher.onRejection(rejection -> reports.add("refused  " + rejection.reasons()));
+                printNext(reports);
 
                 System.out.println("         ben publishes maxSize = 16");
                 publisher.publish(
                         ConfigUpdate.create().set("pool/maxSize", "16").by("ben"));
-                tell(told);
+                printNext(reports);
                 System.out.println("runs     " + watcher.current().value().pool());
 
                 System.out.println("         ben publishes maxSize = 1");
                 ConfigPublisher.Publication bad = publisher.publish(
                         ConfigUpdate.create().set("pool/maxSize", "1").by("ben"));
-                tell(told);
+                printNext(reports);
                 System.out.println("still    " + watcher.current().value().pool());
                 System.out.println("status   " + publisher.status());
                 ConfigPublisher.Difference difference = publisher.diff(good.revision(), bad.revision());
@@ -75,13 +74,13 @@ public final class LiveConfiguration {
 
                 System.out.println("         ana rolls back to what she published");
                 publisher.rollbackTo(good.revision(), "ana");
-                tell(told);
+                printNext(reports);
                 System.out.println("runs     " + watcher.current().value().pool());
             }
         }
     }
 
-    private static void tell(BlockingQueue<String> told) throws InterruptedException {
-        System.out.println(told.poll(LIMIT.toSeconds(), TimeUnit.SECONDS));
+    private static void printNext(BlockingQueue<String> reports) throws InterruptedException {
+        System.out.println(reports.poll(LIMIT.toSeconds(), TimeUnit.SECONDS));
     }
 }

@@ -6,7 +6,6 @@ import io.quorate.CommitFailedException;
 import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.config.ConfigOptions;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
 import io.quorate.config.DefaultValue;
@@ -80,8 +79,7 @@ final class CountingMember {
 
     private void work() throws InterruptedException {
         try (LeaderLatch latch = quorate.leaderLatch("work");
-                ConfigWatcher<Work> watcher = quorate.watchConfig(
-                        "work", ConfigOptions.builder(Work.class).build())) {
+                ConfigWatcher<Work> watcher = quorate.watchConfig("work", Work.class)) {
             latch.onElected(CountingMember::announce);
             latch.start();
             watcher.onChange(

@@ -3,6 +3,7 @@ package io.quorate.config.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
@@ -10,9 +11,9 @@ import io.quorate.Quorate;
 import io.quorate.SessionClosedException;
 import io.quorate.Subscription;
 import io.quorate.TimeoutExceededException;
+import io.quorate.Watcher;
 import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigEntries;
-import io.quorate.config.ConfigOptions;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigSnapshot;
 import io.quorate.config.ConfigUpdate;
@@ -55,10 +56,11 @@ public abstract class ConfigContract extends ConfigFaultContract {
         }
     }
 
-    private static final ConfigOptions<String> DOCUMENT = ConfigOptions.builder((ConfigCodec<String>)
-                    entries -> entries.text(ConfigEntries.DOCUMENT).orElseThrow())
-            .singleEntry(true)
-            .build();
+    private static ConfigWatcher.Builder<String> documentWatcher() {
+        return ConfigWatcher.builder(
+                        NAME, entries -> entries.text(ConfigEntries.DOCUMENT).orElseThrow())
+                .singleEntry(true);
+    }
 
     /** Returns how many publishes the long tests make. */
     protected int publishes() {
@@ -117,7 +119,7 @@ public abstract class ConfigContract extends ConfigFaultContract {
                 client,
                 ConfigUpdate.create().set("min", "1").set("max", "5").by("ana").because("the beginning"));
 
-        ConfigSnapshot<Limits> snapshot = first(watch(client, NAME, LIMITS));
+        ConfigSnapshot<Limits> snapshot = first(limitsWatcher().start(client));
 
         assertThat(snapshot.value()).isEqualTo(new Limits(1, 5, Duration.ofSeconds(30)));
         assertThat(snapshot.revision()).isEqualTo(published.revision());
@@ -129,8 +131,7 @@ public abstract class ConfigContract extends ConfigFaultContract {
     void configurationOfDefaultsNeedsNoPublish() {
         record Defaults(@DefaultValue("8") int threads, List<String> hosts) {}
 
-        ConfigSnapshot<Defaults> snapshot = first(
-                watch(open("a"), NAME, ConfigOptions.builder(Defaults.class).build()));
+        ConfigSnapshot<Defaults> snapshot = first(open("a").watchConfig(NAME, Defaults.class));
 
         assertThat(snapshot.value()).isEqualTo(new Defaults(8, List.of()));
         assertThat(snapshot.revision()).isZero();
@@ -140,38 +141,56 @@ public abstract class ConfigContract extends ConfigFaultContract {
     void listenerReceivesBothSnapshotsAndTheChangedKeys() {
         Quorate client = open("a");
         publish(client, limits(1, 5));
-        ConfigWatcher<Limits> watcher = watch(client, NAME, LIMITS);
+        ConfigWatcher<Limits> watcher = limitsWatcher().start(client);
         ConfigSnapshot<Limits> first = first(watcher);
-        List<ConfigWatcher.Change<Limits>> changes = new CopyOnWriteArrayList<>();
+        List<Watcher.Change<ConfigSnapshot<Limits>>> changes = new CopyOnWriteArrayList<>();
         watcher.onChange(changes::add);
         eventually(() -> changes.size() == 1, "the listener receives the current value at once");
 
         publish(client, ConfigUpdate.create().set("max", "9").set("timeout", "5s"));
         eventually(() -> changes.size() == 2, "the listener receives the change");
 
-        assertThat(changes.get(0)).isEqualTo(new ConfigWatcher.Change<>(Optional.empty(), first, Set.of("min", "max")));
-        assertThat(changes.get(1).before()).contains(first);
+        assertThat(changes.get(0)).isEqualTo(new Watcher.Change<>(first, first));
+        assertThat(first.changedKeys()).containsExactly("max", "min");
+        assertThat(changes.get(1).before()).isEqualTo(first);
         assertThat(changes.get(1).after().value()).isEqualTo(new Limits(1, 9, Duration.ofSeconds(5)));
-        assertThat(changes.get(1).changedKeys()).containsExactlyInAnyOrder("max", "timeout");
+        assertThat(changes.get(1).after().changedKeys()).containsExactlyInAnyOrder("max", "timeout");
+    }
+
+    @Test
+    void lateListenerReceivesAllKeysAsChanged() {
+        Quorate client = open("a");
+        publish(client, limits(1, 5));
+        ConfigWatcher<Limits> watcher = limitsWatcher().start(client);
+        first(watcher);
+        publish(client, limits(1, 6));
+        ConfigSnapshot<Limits> second =
+                await(watcher.awaitAsync(snapshot -> snapshot.value().max() == 6));
+
+        CompletableFuture<ConfigSnapshot<Limits>> received = new CompletableFuture<>();
+        watcher.onChange(change -> received.complete(change.after()));
+
+        assertThat(await(received).changedKeys()).containsExactly("max", "min");
+        assertThat(second.changedKeys()).containsExactly("max");
     }
 
     @Test
     void throwingListenerDoesNotAffectOthers() {
         Quorate client = open("a");
         publish(client, limits(1, 5));
-        ConfigWatcher<Limits> watcher = watch(client, NAME, LIMITS);
-        List<Integer> told = new CopyOnWriteArrayList<>();
+        ConfigWatcher<Limits> watcher = limitsWatcher().start(client);
+        List<Integer> received = new CopyOnWriteArrayList<>();
         watcher.onChange(change -> {
             throw new IllegalStateException("a user's listener fails");
         });
         AtomicInteger toClosed = new AtomicInteger();
         watcher.onChange(change -> toClosed.incrementAndGet()).close();
-        watcher.onChange(change -> told.add(change.after().value().max()));
-        eventually(() -> told.equals(List.of(5)), "the first value arrives");
+        watcher.onChange(change -> received.add(change.after().value().max()));
+        eventually(() -> received.equals(List.of(5)), "the first value arrives");
         int before = toClosed.get();
 
         publish(client, limits(1, 6));
-        eventually(() -> told.equals(List.of(5, 6)), "the second value arrives");
+        eventually(() -> received.equals(List.of(5, 6)), "the second value arrives");
         assertThat(toClosed).hasValue(before);
     }
 
@@ -179,18 +198,18 @@ public abstract class ConfigContract extends ConfigFaultContract {
     void listenerThatIsRegisteredTwiceIsClosedOnce() {
         Quorate client = open("a");
         publish(client, limits(1, 5));
-        ConfigWatcher<Limits> watcher = watch(client, NAME, LIMITS);
-        List<Integer> told = new CopyOnWriteArrayList<>();
-        Consumer<ConfigWatcher.Change<Limits>> listener =
-                change -> told.add(change.after().value().max());
+        ConfigWatcher<Limits> watcher = limitsWatcher().start(client);
+        List<Integer> received = new CopyOnWriteArrayList<>();
+        Consumer<Watcher.Change<ConfigSnapshot<Limits>>> listener =
+                change -> received.add(change.after().value().max());
         Subscription first = watcher.onChange(listener);
         watcher.onChange(listener);
-        eventually(() -> told.size() == 2, "both registrations receive the current value");
+        eventually(() -> received.size() == 2, "both registrations receive the current value");
 
         first.close();
         publish(client, limits(1, 6));
 
-        eventually(() -> told.equals(List.of(5, 5, 6)), "the second registration receives the change");
+        eventually(() -> received.equals(List.of(5, 5, 6)), "the second registration receives the change");
     }
 
     @Test
@@ -212,7 +231,7 @@ public abstract class ConfigContract extends ConfigFaultContract {
     void invalidConfigurationNeverBecomesCurrent() {
         Quorate client = open("a");
         publish(client, limits(1, 5));
-        ConfigWatcher<Limits> watcher = watch(client, NAME, LIMITS);
+        ConfigWatcher<Limits> watcher = limitsWatcher().start(client);
         ConfigSnapshot<Limits> good = first(watcher);
         List<ConfigWatcher.Rejection> rejections = new CopyOnWriteArrayList<>();
         watcher.onRejection(rejections::add);
@@ -254,7 +273,7 @@ public abstract class ConfigContract extends ConfigFaultContract {
         Quorate a = open("a");
         ConfigPublisher publisher = open("b").configPublisher(NAME);
         publish(a, limits(1, 5));
-        ConfigWatcher<Limits> watcher = watch(a, NAME, LIMITS);
+        ConfigWatcher<Limits> watcher = limitsWatcher().start(a);
         first(watcher);
         List<ConfigWatcher.Rejection> rejections = new CopyOnWriteArrayList<>();
         watcher.onRejection(rejections::add);
@@ -294,12 +313,11 @@ public abstract class ConfigContract extends ConfigFaultContract {
     void reasonForARejectionContainsNoValue(String value) {
         Quorate client = open("a");
         String repeated = value.startsWith("postgres") ? value : "hunter2";
-        ConfigOptions<ConfigEntries> options = ConfigOptions.builder(ConfigCodec.raw())
-                .validator(entries -> List.of("password " + Integer.parseInt(repeated)))
-                .build();
         publish(client, ConfigUpdate.create().set("database", value));
 
-        ConfigWatcher<ConfigEntries> watcher = watch(client, NAME, options);
+        ConfigWatcher<ConfigEntries> watcher = ConfigWatcher.builder(NAME, ConfigCodec.raw())
+                .validator(entries -> List.of("password " + Integer.parseInt(repeated)))
+                .start(client);
 
         eventually(() -> watcher.rejection().isPresent(), "the rejection arrives");
         assertThat(watcher.rejection().orElseThrow().reasons()).containsExactly("For input string: \"***\"");
@@ -312,14 +330,11 @@ public abstract class ConfigContract extends ConfigFaultContract {
         Quorate c = open("c");
         ConfigPublisher publisher = a.configPublisher(NAME);
         long old = publish(a, limits(1, 5)).revision();
-        first(watch(a, NAME, LIMITS));
-        first(watch(b, NAME, LIMITS));
-        first(watch(
-                c,
-                NAME,
-                LIMITS.toBuilder()
-                        .require(limits -> limits.max() < 100, "this instance has not the memory for max")
-                        .build()));
+        first(limitsWatcher().start(a));
+        first(limitsWatcher().start(b));
+        first(limitsWatcher()
+                .require(limits -> limits.max() < 100, "this instance has not the memory for max")
+                .start(c));
 
         long fresh = publish(a, limits(1, 500)).revision();
         eventually(() -> status(publisher).upToDate().size() == 2, "two run it");
@@ -336,14 +351,14 @@ public abstract class ConfigContract extends ConfigFaultContract {
                 .hasToString("2 of 3 instances run revision " + fresh + "; c kept " + old
                         + ": this instance has not the memory for max");
         await(c.closeAsync());
-        eventually(() -> status(publisher).instances().size() == 2, "who is gone has no status");
+        eventually(() -> status(publisher).instances().size() == 2, "a closed client has no status");
     }
 
     @Test
     void lastGoodSnapshotSurvivesADeletion() {
         Quorate a = open("a");
         publish(a, limits(1, 5));
-        ConfigWatcher<Limits> watcher = watch(a, NAME, LIMITS);
+        ConfigWatcher<Limits> watcher = limitsWatcher().start(a);
         ConfigSnapshot<Limits> good = first(watcher);
 
         publish(a, ConfigUpdate.replaceAll(ConfigEntries.EMPTY));
@@ -364,7 +379,7 @@ public abstract class ConfigContract extends ConfigFaultContract {
                         .create(ROOT.child("min"), Bytes.utf8("1"))
                         .create(ROOT.child("max"), Bytes.utf8("5"))
                         .build()));
-        ConfigWatcher<Limits> watcher = watch(a, NAME, LIMITS);
+        ConfigWatcher<Limits> watcher = limitsWatcher().start(a);
         ConfigSnapshot<Limits> first = first(watcher);
         assertThat(first.value().max()).isEqualTo(5);
 
@@ -389,7 +404,7 @@ public abstract class ConfigContract extends ConfigFaultContract {
     @Test
     void publishedDocumentIsReadBack() {
         ConfigPublisher publisher = open("a").configPublisher(NAME);
-        ConfigWatcher<String> watcher = watch(open("b"), NAME, DOCUMENT);
+        ConfigWatcher<String> watcher = documentWatcher().start(open("b"));
         ConfigPublisher.Publication first = await(publisher.publishAsync(ConfigUpdate.document("{\"max\": 1}")));
         assertThat(first(watcher).value()).isEqualTo("{\"max\": 1}");
         assertThat(watcher.current().revision()).isEqualTo(first.revision());
@@ -407,7 +422,7 @@ public abstract class ConfigContract extends ConfigFaultContract {
         Quorate a = open("a");
         await(session(a)
                 .commit(Commit.builder().create(ROOT, Bytes.utf8("hello")).build()));
-        ConfigWatcher<String> watcher = watch(a, NAME, DOCUMENT);
+        ConfigWatcher<String> watcher = documentWatcher().start(a);
 
         assertThat(first(watcher).value()).isEqualTo("hello");
         await(session(a)
@@ -422,7 +437,7 @@ public abstract class ConfigContract extends ConfigFaultContract {
         Quorate a = open("a");
         ConfigPublisher publisher = open("b").configPublisher(NAME);
         publish(a, limits(1, 5));
-        ConfigWatcher<Limits> watcher = watch(a, NAME, LIMITS);
+        ConfigWatcher<Limits> watcher = limitsWatcher().start(a);
         first(watcher);
         eventually(() -> status(publisher).instances().size() == 1, "its status is published");
 
@@ -440,16 +455,16 @@ public abstract class ConfigContract extends ConfigFaultContract {
         Quorate a = open("a");
         a.closeAsync();
 
-        assertThatThrownBy(() -> watch(a, NAME, LIMITS))
+        assertThatThrownBy(() -> limitsWatcher().start(a))
                 .isInstanceOf(SessionClosedException.class)
                 .hasMessageContaining("open another");
     }
 
     @Test
     void firstValueFailsIfTheWatcherIsClosed() {
-        ConfigWatcher<Limits> watcher = watch(open("a"), NAME, LIMITS);
-        CompletableFuture<ConfigSnapshot<Limits>> first = watcher.first();
-        assertThatThrownBy(watcher::current).isInstanceOf(IllegalStateException.class);
+        ConfigWatcher<Limits> watcher = limitsWatcher().start(open("a"));
+        CompletableFuture<ConfigSnapshot<Limits>> first = watcher.awaitAsync(any -> true);
+        assertThatThrownBy(watcher::current).isInstanceOf(BackendUnavailableException.class);
 
         watcher.close();
 
@@ -462,7 +477,7 @@ public abstract class ConfigContract extends ConfigFaultContract {
     void awaitReturnsWithinItsLimitAndSaysWhatIsMissing() throws Exception {
         assumeRealTime();
         Quorate a = open("a");
-        ConfigWatcher<Limits> watcher = watch(a, NAME, LIMITS);
+        ConfigWatcher<Limits> watcher = limitsWatcher().start(a);
 
         assertThatThrownBy(() -> {
                     eventually(() -> !unavailable(watcher).contains("not answered"), "the backend answers");
@@ -483,48 +498,48 @@ public abstract class ConfigContract extends ConfigFaultContract {
      * @param values the different values of all keys: more than one if publishes are mixed
      * @param followsTheOneBefore whether its earlier snapshot is that of the last call
      */
-    private record Told(long revision, Set<Integer> values, boolean followsTheOneBefore) {}
+    private record Call(long revision, Set<Integer> values, boolean followsTheOneBefore) {}
 
     /** Records the calls of a watcher's listener, and checks them in the end. */
     private final class Reader {
 
         private final ConfigWatcher<Uniform> watcher;
-        private final List<Told> told = new CopyOnWriteArrayList<>();
+        private final List<Call> received = new CopyOnWriteArrayList<>();
         private Optional<ConfigSnapshot<Uniform>> last = Optional.empty();
 
         Reader(Quorate client) {
-            watcher = watch(
-                    client,
-                    NAME,
-                    ConfigOptions.builder(Uniform.class).publishStatus(false).build());
+            watcher = ConfigWatcher.builder(NAME, Uniform.class)
+                    .publishStatus(false)
+                    .start(client);
             watcher.onChange(this::note);
         }
 
-        private void note(ConfigWatcher.Change<Uniform> change) {
-            told.add(new Told(
+        private void note(Watcher.Change<ConfigSnapshot<Uniform>> change) {
+            received.add(new Call(
                     change.after().revision(),
                     Set.copyOf(change.after().value().values().values()),
-                    change.before().equals(last)));
+                    change.before().equals(last.orElse(change.after()))));
             last = Optional.of(change.after());
         }
 
         void sees(List<Integer> committed) {
             int newest = committed.get(committed.size() - 1);
             eventually(
-                    () -> !told.isEmpty() && told.get(told.size() - 1).values().contains(newest),
+                    () -> !received.isEmpty()
+                            && received.get(received.size() - 1).values().contains(newest),
                     "the last publish arrives");
             assertThat(watcher.current().value().value()).isEqualTo(newest);
-            assertThat(told).allSatisfy(one -> {
+            assertThat(received).allSatisfy(one -> {
                 assertThat(one.values()).as("not a mix").hasSizeLessThanOrEqualTo(1);
                 assertThat(one.followsTheOneBefore()).isTrue();
             });
-            assertThat(told)
+            assertThat(received)
                     .as("once per revision, in order")
-                    .extracting(Told::revision)
+                    .extracting(Call::revision)
                     .isSorted()
                     .doesNotHaveDuplicates();
             List<Integer> values =
-                    told.stream().flatMap(one -> one.values().stream()).toList();
+                    received.stream().flatMap(one -> one.values().stream()).toList();
             assertThat(isSubsequence(values, committed))
                     .as("%s arrive in the order of %s", values, committed)
                     .isTrue();
@@ -550,7 +565,7 @@ public abstract class ConfigContract extends ConfigFaultContract {
         try {
             watcher.current();
             return "";
-        } catch (IllegalStateException e) {
+        } catch (BackendUnavailableException e) {
             return String.valueOf(e.getMessage());
         }
     }

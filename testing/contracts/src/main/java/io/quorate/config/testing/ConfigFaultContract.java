@@ -30,7 +30,7 @@ abstract class ConfigFaultContract extends ConfigFileContract {
         Quorate a = open("a");
         ConfigPublisher publisher = open("b").configPublisher(NAME);
         publish(a, limits(1, 5));
-        ConfigWatcher<Limits> watcher = watch(a, NAME, LIMITS);
+        ConfigWatcher<Limits> watcher = limitsWatcher().start(a);
         first(watcher);
 
         fixture().killLeader();
@@ -47,7 +47,7 @@ abstract class ConfigFaultContract extends ConfigFileContract {
         Quorate a = open("a");
         ConfigPublisher publisher = open("b").configPublisher(NAME);
         publish(a, limits(1, 5));
-        first(watch(a, NAME, LIMITS));
+        first(limitsWatcher().start(a));
         eventually(() -> status(publisher).upToDate().size() == 1, "the status is published");
 
         Session old = session(a);
@@ -65,7 +65,7 @@ abstract class ConfigFaultContract extends ConfigFileContract {
         Quorate a = open("a");
         Quorate b = open("b");
         publish(b, ConfigUpdate.create().set("min", "1").set("max", "5").set("timeout", "1s"));
-        ConfigWatcher<Limits> watcher = watch(a, NAME, LIMITS);
+        ConfigWatcher<Limits> watcher = limitsWatcher().start(a);
         first(watcher);
         Session session = session(a);
         fixture().cut(session);
@@ -86,7 +86,7 @@ abstract class ConfigFaultContract extends ConfigFileContract {
         Quorate a = open("a");
         Quorate b = open("b");
         publish(b, limits(1, 5));
-        ConfigWatcher<Limits> watcher = watch(a, NAME, LIMITS);
+        ConfigWatcher<Limits> watcher = limitsWatcher().start(a);
         first(watcher);
         List<Integer> told = new CopyOnWriteArrayList<>();
         watcher.onChange(change -> told.add(change.after().value().max()));
@@ -109,12 +109,9 @@ abstract class ConfigFaultContract extends ConfigFileContract {
         Quorate a = open("a");
         publish(a, limits(1, 5));
         AtomicBoolean down = new AtomicBoolean(true);
-        ConfigWatcher<Limits> watcher = watch(
-                a,
-                NAME,
-                LIMITS.toBuilder()
-                        .require(limits -> !down.get(), "the database is down")
-                        .build());
+        ConfigWatcher<Limits> watcher = limitsWatcher()
+                .require(limits -> !down.get(), "the database is down")
+                .start(a);
         eventually(() -> watcher.rejection().isPresent(), "the validator refuses");
 
         down.set(false);

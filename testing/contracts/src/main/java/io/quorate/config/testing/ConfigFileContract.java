@@ -3,7 +3,6 @@ package io.quorate.config.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
-import io.quorate.config.ConfigOptions;
 import io.quorate.config.ConfigSnapshot;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
@@ -35,16 +34,14 @@ abstract class ConfigFileContract extends ConfigPublisherContract {
         Path file = directory.resolve("orders.last-good");
         Quorate writer = open("writer");
         publish(writer, limits(1, 5));
-        ConfigSnapshot<Limits> kept =
-                first(watch(writer, NAME, LIMITS.toBuilder().lastGoodFile(file).build()));
+        ConfigSnapshot<Limits> kept = first(limitsWatcher().lastGoodFile(file).start(writer));
         eventually(() -> Files.exists(file), "the file is written");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");
         await(writer.closeAsync());
 
         fixture().stopService();
-        ConfigWatcher<Limits> watcher = watch(
-                openLazily("late"), NAME, LIMITS.toBuilder().lastGoodFile(file).build());
+        ConfigWatcher<Limits> watcher = limitsWatcher().lastGoodFile(file).start(openLazily("late"));
         List<ConfigSnapshot.Origin> origins = new CopyOnWriteArrayList<>();
         watcher.onChange(change -> origins.add(change.after().origin()));
         ConfigSnapshot<Limits> fromFile = first(watcher);
@@ -69,7 +66,7 @@ abstract class ConfigFileContract extends ConfigPublisherContract {
         Path file = directory.resolve("orders.last-good");
         Quorate writer = open("writer");
         publish(writer, limits(1, 5));
-        first(watch(writer, NAME, LIMITS.toBuilder().lastGoodFile(file).build()));
+        first(limitsWatcher().lastGoodFile(file).start(writer));
         eventually(() -> Files.exists(file), "the file is written");
         await(writer.closeAsync());
         byte[] whole = Files.readAllBytes(file);
@@ -96,16 +93,15 @@ abstract class ConfigFileContract extends ConfigPublisherContract {
         Path file = directory.resolve("orders.last-good");
         Quorate writer = open("writer");
         publish(writer, limits(1, 5));
-        ConfigWatcher<Limits> watcher =
-                watch(writer, NAME, LIMITS.toBuilder().lastGoodFile(file).build());
+        ConfigWatcher<Limits> watcher = limitsWatcher().lastGoodFile(file).start(writer);
         first(watcher);
         publish(writer, limits(9, 5));
         eventually(() -> watcher.rejection().isPresent(), "it is refused");
         await(writer.closeAsync());
 
         fixture().stopService();
-        ConfigSnapshot<Limits> fromFile = first(watch(
-                openLazily("late"), NAME, LIMITS.toBuilder().lastGoodFile(file).build()));
+        ConfigSnapshot<Limits> fromFile =
+                first(limitsWatcher().lastGoodFile(file).start(openLazily("late")));
 
         assertThat(fromFile.value().min()).isEqualTo(1);
         fixture().startService();
@@ -122,11 +118,10 @@ abstract class ConfigFileContract extends ConfigPublisherContract {
         Path file = directory.resolve("override.properties");
         Quorate a = open("a");
         publish(a, limits(1, 5));
-        ConfigOptions<Limits> options = LIMITS.toBuilder()
+        ConfigWatcher<Limits> watcher = limitsWatcher()
                 .overrideFile(file)
                 .overridePollInterval(Duration.ofMillis(50))
-                .build();
-        ConfigWatcher<Limits> watcher = watch(a, NAME, options);
+                .start(a);
         first(watcher);
 
         replace(file, "max = 8\n");
@@ -152,13 +147,10 @@ abstract class ConfigFileContract extends ConfigPublisherContract {
         Path file = directory.resolve("override.properties");
         Quorate a = open("a");
         publish(a, ConfigUpdate.create().set("maxWait", "2s").set("hosts/a-b", "1"));
-        ConfigWatcher<Wait> watcher = watch(
-                a,
-                NAME,
-                ConfigOptions.builder(Wait.class)
-                        .overrideFile(file)
-                        .overridePollInterval(Duration.ofMillis(50))
-                        .build());
+        ConfigWatcher<Wait> watcher = ConfigWatcher.builder(NAME, Wait.class)
+                .overrideFile(file)
+                .overridePollInterval(Duration.ofMillis(50))
+                .start(a);
         first(watcher);
 
         replace(file, "max-wait = 3s\nhosts.aB = 2\n");
@@ -184,8 +176,8 @@ abstract class ConfigFileContract extends ConfigPublisherContract {
         Files.writeString(file, "min=3\nmax=4\n");
         fixture().stopService();
 
-        ConfigSnapshot<Limits> snapshot = first(watch(
-                openLazily("late"), NAME, LIMITS.toBuilder().overrideFile(file).build()));
+        ConfigSnapshot<Limits> snapshot =
+                first(limitsWatcher().overrideFile(file).start(openLazily("late")));
 
         assertThat(snapshot.value().min()).isEqualTo(3);
         assertThat(snapshot.origin()).isEqualTo(ConfigSnapshot.Origin.OVERRIDE_FILE);
@@ -193,13 +185,10 @@ abstract class ConfigFileContract extends ConfigPublisherContract {
     }
 
     private String refusalOf(Path file, String name) {
-        ConfigWatcher<Limits> watcher = watch(
-                openLazily("late"),
-                name,
-                LIMITS.toBuilder()
-                        .lastGoodFile(file)
-                        .patience(Duration.ofMillis(100))
-                        .build());
+        ConfigWatcher<Limits> watcher = limitsWatcher(name)
+                .lastGoodFile(file)
+                .fallbackDelay(Duration.ofMillis(100))
+                .start(openLazily("late"));
         eventually(() -> watcher.rejection().isPresent(), "the file is refused");
         assertThat(watcher.latest()).isEmpty();
         ConfigWatcher.Rejection rejection = watcher.rejection().orElseThrow();

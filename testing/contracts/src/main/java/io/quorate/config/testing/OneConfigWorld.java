@@ -3,7 +3,6 @@ package io.quorate.config.testing;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.config.ConfigEntries;
-import io.quorate.config.ConfigOptions;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigSnapshot;
 import io.quorate.config.ConfigUpdate;
@@ -23,13 +22,13 @@ abstract class OneConfigWorld extends RecipeContract {
     /** A small configuration with a rule. */
     record Limits(int min, int max, @DefaultValue("30s") Duration timeout) {}
 
-    static final ConfigOptions<Limits> LIMITS = ConfigOptions.builder(Limits.class)
-            .require(limits -> limits.min() <= limits.max(), "min is above max")
-            .build();
+    static ConfigWatcher.Builder<Limits> limitsWatcher() {
+        return limitsWatcher(NAME);
+    }
 
-    /** Starts to watch. Tests of the contract itself plant mistakes here. */
-    protected <T> ConfigWatcher<T> watch(Quorate client, String name, ConfigOptions<T> options) {
-        return client.watchConfig(name, options);
+    static ConfigWatcher.Builder<Limits> limitsWatcher(String name) {
+        return ConfigWatcher.builder(name, Limits.class)
+                .require(limits -> limits.min() <= limits.max(), "min is above max");
     }
 
     static ConfigUpdate limits(int min, int max) {
@@ -53,7 +52,7 @@ abstract class OneConfigWorld extends RecipeContract {
     }
 
     final <T> ConfigSnapshot<T> first(ConfigWatcher<T> watcher) {
-        return await(watcher.first());
+        return await(watcher.awaitAsync(any -> true));
     }
 
     final ConfigPublisher.Status status(ConfigPublisher publisher) {

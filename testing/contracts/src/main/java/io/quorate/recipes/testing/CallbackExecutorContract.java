@@ -10,7 +10,6 @@ import io.quorate.QuorateListener;
 import io.quorate.Watcher;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreaker.ManualOverride;
-import io.quorate.config.ConfigOptions;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
@@ -283,8 +282,7 @@ public abstract class CallbackExecutorContract extends RecipeContract {
     void configurationFollowsEachPublish() {
         Quorate a = openErratic("a");
         ConfigPublisher publisher = open("b").configPublisher(NAME);
-        ConfigWatcher<Limit> watcher =
-                a.watchConfig(NAME, ConfigOptions.builder(Limit.class).build());
+        ConfigWatcher<Limit> watcher = a.watchConfig(NAME, Limit.class);
         List<Integer> told = new CopyOnWriteArrayList<>();
         watcher.onChange(change -> told.add(change.after().value().max()));
         for (int round = 1; round <= ROUNDS; round++) {

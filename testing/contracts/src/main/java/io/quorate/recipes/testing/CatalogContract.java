@@ -12,10 +12,10 @@ import io.quorate.Watcher;
 import io.quorate.barrier.Arrival;
 import io.quorate.breaker.CircuitBreaker.ManualOverride;
 import io.quorate.config.ConfigCodec;
-import io.quorate.config.ConfigOptions;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigPublisher.Status.Instance;
 import io.quorate.config.ConfigUpdate;
+import io.quorate.config.ConfigWatcher;
 import io.quorate.discovery.Endpoint;
 import io.quorate.discovery.ServiceRegistration;
 import io.quorate.group.GroupSnapshot;
@@ -161,7 +161,7 @@ public abstract class CatalogContract extends RecipeContract {
         long revision = await(a.configPublisher("shop/limits")
                         .publishAsync(ConfigUpdate.create().set("orders", "5")))
                 .revision();
-        a.watchConfig("shop/limits", ConfigOptions.builder(ConfigCodec.raw()).build());
+        ConfigWatcher.builder("shop/limits", ConfigCodec.raw()).start(a);
 
         eventually(
                 () -> state(jobs, "shop/report").flatMap(JobSnapshot::nextDueAt).isPresent(), "the job is due");

@@ -6,7 +6,6 @@ import io.quorate.Bytes;
 import io.quorate.Quorate;
 import io.quorate.Watcher;
 import io.quorate.breaker.CircuitBreaker;
-import io.quorate.config.ConfigOptions;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
 import io.quorate.discovery.Endpoint;
@@ -251,10 +250,9 @@ record RecipeUse(String label, Promise promise, Rival rival, Call call) {
     }
 
     private static CompletableFuture<?> readConfig(Quorate client, String name) {
-        ConfigWatcher<Pool> watcher =
-                client.watchConfig(name, ConfigOptions.builder(Pool.class).build());
+        ConfigWatcher<Pool> watcher = client.watchConfig(name, Pool.class);
         // The status entry is written by the time that a later request is answered.
-        return watcher.first()
+        return watcher.awaitAsync(any -> true)
                 .thenCompose(first -> client.configPublisher(name).currentAsync())
                 .whenComplete((content, failure) -> watcher.close());
     }

@@ -3,7 +3,6 @@ package io.quorate.text.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
-import io.quorate.config.ConfigOptions;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
@@ -53,11 +52,9 @@ public abstract class ForeignTextContract extends RecipeContract {
 
     private void refuseConfiguration(Quorate client, String text) {
         String name = "settings-of-" + HostileCaller.NAME;
-        ConfigWatcher<Limits> watcher = client.watchConfig(
-                name,
-                ConfigOptions.builder(Limits.class)
-                        .validator(limits -> List.of(text))
-                        .build());
+        ConfigWatcher<Limits> watcher = ConfigWatcher.builder(name, Limits.class)
+                .validator(limits -> List.of(text))
+                .start(client);
         ConfigPublisher publisher = client.configPublisher(name);
         for (String limit : List.of(text, "7")) {
             long revision = await(publisher.publishAsync(ConfigUpdate.create().set("limit", limit)))

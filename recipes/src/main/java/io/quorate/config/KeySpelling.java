@@ -1,18 +1,13 @@
-package io.quorate.internal;
+package io.quorate.config;
 
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 
-/** Implemented by codecs that accept several spellings of a key, such as {@code max-wait} for {@code maxWait}. */
-@FunctionalInterface
-public interface KeySpelling {
+/** Matches the spellings of a key, such as {@code max-wait} for {@code maxWait}. */
+final class KeySpelling {
 
-    /** The spelling of other codecs. A dot separates segments, as in a properties file. */
-    KeySpelling EXACT = key -> key.replace('.', '/');
-
-    /** Returns the main spelling of a key. An unknown key keeps its own. */
-    String canonical(String key);
+    private KeySpelling() {}
 
     /**
      * Returns the name that a key stands for: the same name, or else the only one that differs just in upper and lower
