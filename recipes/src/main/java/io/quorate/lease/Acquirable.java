@@ -10,7 +10,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that can be acquired, by waiting in a fair queue or by trying once.
+ * A lock or permits that a client acquires by waiting in a fair queue or by trying once.
  *
  * <p>Each acquisition returns its own lease; this object holds nothing. After a timeout, an interrupt or a
  * cancellation, the client removes its ticket from the queue and repeats that until it succeeds or the session ends.
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public interface Acquirable<L extends LockLease> {
 
     /**
-     * Acquires it, waiting as long as it takes.
+     * Acquires a lease, waiting as long as it takes.
      *
      * @throws InterruptedException if the thread is interrupted while it waits
      * @throws BackendUnavailableException if no session could be opened
@@ -32,7 +32,7 @@ public interface Acquirable<L extends LockLease> {
     L acquire() throws InterruptedException;
 
     /**
-     * Acquires it, waiting at most for the given time. It returns within that time, even if the backend is down.
+     * Acquires a lease, waiting at most for the given time. It returns within that time, even if the backend is down.
      *
      * @param atMost how long to wait, the round trip to the backend included; zero or less times out even if it is
      *     free, see {@link #tryAcquire()} for an attempt that does not queue up
@@ -44,7 +44,7 @@ public interface Acquirable<L extends LockLease> {
     L acquire(Duration atMost) throws InterruptedException;
 
     /**
-     * Acquires it if it is free. If it is not, this takes one round trip and no write.
+     * Acquires a lease if one is free. Otherwise this takes one round trip and no write.
      *
      * @return the lease, or empty if others hold it or wait for it
      * @throws InterruptedException if the thread is interrupted while it waits for the answer
@@ -54,7 +54,7 @@ public interface Acquirable<L extends LockLease> {
     Optional<L> tryAcquire() throws InterruptedException;
 
     /**
-     * Acquires it, waiting at most for the given time, and returns empty if that was not enough. Use
+     * Acquires a lease, waiting at most for the given time, and returns empty if that was not enough. Use
      * {@link #acquire(Duration)} to learn whether others held it or the backend did not answer.
      *
      * @throws InterruptedException if the thread is interrupted while it waits
@@ -69,7 +69,7 @@ public interface Acquirable<L extends LockLease> {
     }
 
     /**
-     * Acquires it, runs the task on this thread, and releases it, whether the task returns or throws.
+     * Acquires a lease, runs the task on this thread, and releases it, whether the task returns or throws.
      *
      * @param atMost how long to wait, as for {@link #acquire(Duration)}
      * @param task gets the lease, for its token and its guard
@@ -83,7 +83,7 @@ public interface Acquirable<L extends LockLease> {
         }
     }
 
-    /** Acquires it, calls the task, and releases it, as {@link #run} does. Returns the result of the task. */
+    /** Acquires a lease, calls the task, and releases it, as {@link #run} does. Returns the result of the task. */
     default <T extends @Nullable Object> T call(Duration atMost, Function<? super L, T> task)
             throws InterruptedException {
         try (L lease = acquire(atMost)) {
@@ -92,7 +92,7 @@ public interface Acquirable<L extends LockLease> {
     }
 
     /**
-     * Acquires it without blocking. The future completes on the callback executor of the client.
+     * Acquires a lease without blocking. The future completes on the callback executor of the client.
      *
      * <p>To give up, complete this very future by other means, such as {@code cancel} or {@code orTimeout}. Nothing of
      * the attempt remains then. A future that is derived from it does not have this effect.
@@ -100,7 +100,7 @@ public interface Acquirable<L extends LockLease> {
     CompletableFuture<L> acquireAsync();
 
     /**
-     * Acquires it without blocking if it is free, as {@link #tryAcquire()} does. The future behaves like that of
+     * Acquires a lease without blocking if one is free, as {@link #tryAcquire()} does. The future behaves like that of
      * {@link #acquireAsync()}.
      */
     CompletableFuture<Optional<L>> tryAcquireAsync();

@@ -24,15 +24,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * One attempt to own something, from the request to the grant.
+ * One attempt to acquire a lease, from the request to the grant.
  *
  * <p>The user may complete the future of {@link #begin()} at any time, for example by cancelling it or with a timeout.
- * The attempt then removes its tickets from the backend, and gives back a grant that comes too late.
+ * The attempt then removes its tickets from the backend, and releases a grant that comes too late.
  *
  * <p>An attempt outlives the session on which it began. Nothing was granted yet, so nothing is lost if it joins the
  * queues again on the next session.
  *
- * @param <T> what the user gets
+ * @param <T> the result
  */
 final class Acquisition<T> {
 
@@ -40,7 +40,7 @@ final class Acquisition<T> {
 
     private final RecipeContext context;
     private final TicketSpec spec;
-    private final boolean onlyAtOnce;
+    private final boolean isTry;
     private final Executor completion;
     private final Observer observer;
     private final Function<Optional<List<Ownership>>, T> toResult;
@@ -57,21 +57,21 @@ final class Acquisition<T> {
     /**
      * Creates an attempt; {@link #begin()} makes it.
      *
-     * @param onlyAtOnce whether to give up instead of waiting
+     * @param isTry whether to give up instead of waiting
      * @param completion completes the result, and with it everything that the user made dependent on it
-     * @param toResult makes the result of the ownerships, one for each queue; of nothing if the attempt has given up
-     *     instead of waiting
+     * @param toResult makes the result from the ownerships, one for each queue; from an empty value if the attempt has
+     *     given up instead of waiting
      */
     Acquisition(
             RecipeContext context,
             TicketSpec spec,
-            boolean onlyAtOnce,
+            boolean isTry,
             Executor completion,
             Observer observer,
             Function<Optional<List<Ownership>>, T> toResult) {
         this.context = context;
         this.spec = spec;
-        this.onlyAtOnce = onlyAtOnce;
+        this.isTry = isTry;
         this.completion = completion;
         this.observer = observer;
         this.toResult = toResult;
@@ -89,50 +89,105 @@ final class Acquisition<T> {
         return result;
     }
 
-    /** Returns whether the attempt has its place in the queue, and others are ahead. */
-    boolean isWaiting() {
-        Round current = round;
-        return current != null && queued && current.live.session().state() == SessionState.CONNECTED;
-    }
+    // ---- joining the queues
 
-    /** Returns what is known about the reason why there is no result yet, in words. */
-    String whyNotYet() {
-        Round current = round;
-        if (current == null) {
-            return "the backend did not answer";
+    /** Continues on the event loop of the client's session. Runs again after that session has expired. */
+    private void attempt() {
+        if (result.isDone()) {
+            return;
         }
-        return switch (current.live.session().state()) {
-            case CONNECTED -> queued ? whoIsAhead() : "the backend did not answer";
-            case SUSPENDED -> "the connection to the backend is lost";
-            case EXPIRED, CLOSED -> "the session has ended and no new one could be opened";
-        };
+        CompletableFuture<Session> session = context.session();
+        if (!session.isDone()) {
+            // A user who gives up before there is a session leaves nothing behind.
+            result.whenComplete((value, failure) -> session.cancel(false));
+        }
+        session.whenComplete((open, failure) -> {
+            if (open == null) {
+                fail(Failures.of(failure));
+                return;
+            }
+            try {
+                onEventLoop(open, () -> beginOrFail(open));
+            } catch (Throwable e) {
+                fail(Failures.of(e));
+            }
+        });
     }
 
-    private String whoIsAhead() {
-        return heldHere
-                ? "another lease of this client is ahead; leases are not re-entrant, a lock's asJavaLock() is"
-                : "others hold it or wait for it";
+    private void beginOrFail(Session session) {
+        try {
+            begin(ClientQueues.of(context, session));
+        } catch (Throwable e) {
+            endedBy(Failures.of(e));
+        }
     }
 
-    /** The attempt on one session: a place in each queue. Confined to the event loop. */
+    private void begin(SessionQueues queues) {
+        if (result.isDone()) {
+            return;
+        }
+        observer.began(queues.session());
+        if (isTry) {
+            // The check costs the backend no write. The answer is mostly no for clients that only try.
+            new TryAcquireCheck(queues.session(), spec).begin().whenComplete((sharing, failure) -> {
+                if (sharing == null) {
+                    endedBy(Failures.of(failure));
+                } else if (sharing.isPresent()) {
+                    spec.queues().forEach(queue -> queues.noteSharing(queue, sharing.get()));
+                    join(queues);
+                } else {
+                    completeEmpty();
+                }
+            });
+        } else {
+            join(queues);
+        }
+    }
+
+    private void join(SessionQueues queues) {
+        if (result.isDone()) {
+            return;
+        }
+        Round next = new Round(queues);
+        queued = false;
+        heldHere = false;
+        round = next;
+        try {
+            QueueSetting setting = spec.setting();
+            if (setting != null) {
+                spec.queues().forEach(queue -> queues.watchSetting(queue, setting));
+            }
+            queues.join(next.parts, spec.label(), spec.note());
+        } catch (Throwable e) {
+            endedBy(Failures.of(e));
+            return;
+        }
+        if (result.isDone()) {
+            next.end();
+        }
+    }
+
+    // ---- waiting
+
+    /** The attempt on one session: a waiter in each queue. Confined to the event loop. */
     private final class Round {
 
-        private final SessionQueues live;
+        private final SessionQueues queues;
         private final List<Part> parts;
         private boolean over;
 
         /** Whether the user has the ownerships, and their end was not reported. */
         private final AtomicBoolean held = new AtomicBoolean();
 
-        Round(SessionQueues live) {
-            this.live = live;
+        Round(SessionQueues queues) {
+            this.queues = queues;
             this.parts = new ArrayList<>(spec.queues().size());
             for (Key queue : spec.queues()) {
                 parts.add(new Part(queue));
             }
         }
 
-        /** The place in one queue. */
+        /** The waiter in one queue. */
         private final class Part extends Waiter {
 
             private @Nullable Ownership ownership;
@@ -143,10 +198,10 @@ final class Acquisition<T> {
 
             @Override
             void hasToWait() {
-                heldHere |= live.isHeldHere(queue);
+                heldHere |= queues.isHeldHere(queue);
                 queued = true;
-                if (onlyAtOnce) {
-                    nothing();
+                if (isTry) {
+                    completeEmpty();
                 }
             }
 
@@ -154,7 +209,7 @@ final class Acquisition<T> {
             Ownership own(Ticket granted) {
                 return new Ownership(
                         spec.description(),
-                        live.session(),
+                        queues.session(),
                         granted,
                         spec.policy(),
                         context.callbackExecutor(),
@@ -222,7 +277,7 @@ final class Acquisition<T> {
         private int othersInQueue() {
             int size = 0;
             for (Part part : parts) {
-                size = Math.max(size, live.sizeOf(part.queue));
+                size = Math.max(size, queues.sizeOf(part.queue));
             }
             return Math.max(0, size - 1);
         }
@@ -237,31 +292,34 @@ final class Acquisition<T> {
             }
         }
 
-        /** The user has a result, or wants none: gives back whatever the user does not have. */
+        /** The user has a result, or wants none: releases whatever the user does not have. */
         void end() {
             if (!giveUp() && result.isCompletedExceptionally()) {
                 parts.forEach(Part::release);
             }
         }
 
-        /** Leaves all queues and gives back what is owned. Returns false if the round was over before. */
+        /** Leaves all queues and releases what is granted. Returns false if the round was over before. */
         boolean giveUp() {
             boolean first = !over;
             over = true;
             if (first) {
-                parts.forEach(part -> live.leave(part));
+                parts.forEach(part -> queues.leave(part));
                 parts.forEach(Part::release);
             }
             return first;
         }
     }
 
+    // ---- delivering the result
+
     /**
-     * Completes the result with a grant, or gives the grant back: one that cannot be delivered would keep all others
+     * Completes the result with a grant, or releases the grant: one that cannot be delivered would keep all others
      * waiting.
      */
     private void complete(List<Ownership> all) {
-        CallbackExecutor.deliver(completion, spec.description(), () -> deliver(all), refusal -> giveBack(all, refusal));
+        CallbackExecutor.deliver(
+                completion, spec.description(), () -> deliver(all), refusal -> releaseAndFail(all, refusal));
     }
 
     private void deliver(List<Ownership> all) {
@@ -275,11 +333,11 @@ final class Acquisition<T> {
             T grant = toResult.apply(Optional.of(all));
             delivered = true;
             if (!result.complete(grant)) {
-                // The caller gave up, or a try returned empty, just before the turn came.
+                // The caller gave up, or a try returned empty, just before the grant.
                 all.forEach(Ownership::closeAsync);
             }
         } catch (Throwable e) {
-            giveBack(all, Failures.of(e));
+            releaseAndFail(all, Failures.of(e));
         }
     }
 
@@ -292,10 +350,8 @@ final class Acquisition<T> {
         return true;
     }
 
-    /**
-     * Gives a grant back, and fails after that: a caller that tries again at once must not find its own ticket ahead.
-     */
-    private void giveBack(List<Ownership> all, QuorateException cause) {
+    /** Releases a grant, and fails after that: a caller that tries again at once must not find its own ticket ahead. */
+    private void releaseAndFail(List<Ownership> all, QuorateException cause) {
         all.forEach(Ownership::closeAsync);
         result.completeExceptionally(cause);
     }
@@ -308,82 +364,7 @@ final class Acquisition<T> {
         }
     }
 
-    private void attempt() {
-        if (result.isDone()) {
-            return;
-        }
-        CompletableFuture<Session> session = context.session();
-        if (!session.isDone()) {
-            // A user who gives up before there is a session leaves nothing behind.
-            result.whenComplete((value, failure) -> session.cancel(false));
-        }
-        session.whenComplete((open, failure) -> {
-            if (open == null) {
-                fail(Failures.of(failure));
-                return;
-            }
-            try {
-                onEventLoop(open, () -> tryToBegin(open));
-            } catch (Throwable e) {
-                fail(Failures.of(e));
-            }
-        });
-    }
-
-    private void tryToBegin(Session session) {
-        try {
-            begin(ClientQueues.of(context, session));
-        } catch (Throwable e) {
-            endedBy(Failures.of(e));
-        }
-    }
-
-    private void begin(SessionQueues live) {
-        if (result.isDone()) {
-            return;
-        }
-        observer.began(live.session());
-        if (onlyAtOnce) {
-            // A look costs the backend no write. The answer is mostly no for clients that only try.
-            new TryAcquireCheck(live.session(), spec).begin().whenComplete((sharing, failure) -> {
-                if (sharing == null) {
-                    endedBy(Failures.of(failure));
-                } else if (sharing.isPresent()) {
-                    spec.queues().forEach(queue -> live.noteSharing(queue, sharing.get()));
-                    join(live);
-                } else {
-                    nothing();
-                }
-            });
-        } else {
-            join(live);
-        }
-    }
-
-    private void join(SessionQueues live) {
-        if (result.isDone()) {
-            return;
-        }
-        Round next = new Round(live);
-        queued = false;
-        heldHere = false;
-        round = next;
-        try {
-            QueueSetting setting = spec.setting();
-            if (setting != null) {
-                spec.queues().forEach(queue -> live.watchSetting(queue, setting));
-            }
-            live.join(next.parts, spec.label(), spec.note());
-        } catch (Throwable e) {
-            endedBy(Failures.of(e));
-            return;
-        }
-        if (result.isDone()) {
-            next.end();
-        }
-    }
-
-    private void nothing() {
+    private void completeEmpty() {
         CallbackExecutor.complete(completion, () -> result.complete(toResult.apply(Optional.empty())));
     }
 
@@ -394,7 +375,7 @@ final class Acquisition<T> {
     private void end() {
         Round current = round;
         if (current != null) {
-            onEventLoop(current.live.session(), current::end);
+            onEventLoop(current.queues.session(), current::end);
         }
     }
 
@@ -405,5 +386,32 @@ final class Acquisition<T> {
             // That session has just ended; an attempt that still waits continues with the next one.
             attempt();
         }
+    }
+
+    // ---- progress
+
+    /** Returns whether the attempt has its ticket in the queue, and others are ahead. */
+    boolean isWaiting() {
+        Round current = round;
+        return current != null && queued && current.queues.session().state() == SessionState.CONNECTED;
+    }
+
+    /** Returns why there is no result yet, in words. */
+    String whyNotYet() {
+        Round current = round;
+        if (current == null) {
+            return "the backend did not answer";
+        }
+        return switch (current.queues.session().state()) {
+            case CONNECTED -> queued ? describeBlockers() : "the backend did not answer";
+            case SUSPENDED -> "the connection to the backend is lost";
+            case EXPIRED, CLOSED -> "the session has ended and no new one could be opened";
+        };
+    }
+
+    private String describeBlockers() {
+        return heldHere
+                ? "another lease of this client is ahead; leases are not re-entrant, a lock's asJavaLock() is"
+                : "others hold it or wait for it";
     }
 }

@@ -3,17 +3,17 @@ package io.quorate.lease;
 import io.quorate.TimeoutExceededException;
 import java.util.concurrent.CompletableFuture;
 
-/** A lock or a semaphore whose queue can be listed, and whose holders can be asked to let go. */
+/** A lock or a semaphore whose queue can be listed, and whose holders can be asked to release it. */
 public interface Contended {
 
     /** The most characters that the reason of a revocation may have. */
     int MAX_REASON = 1000;
 
-    /** Returns its name. */
+    /** Returns the name. */
     String name();
 
     /**
-     * Returns its holders and waiters, as one listing of the queue shows them.
+     * Returns the holders and waiters, as one listing of the queue shows them.
      *
      * @throws InterruptedException if the thread is interrupted while it waits for the answer
      * @throws TimeoutExceededException if the backend did not answer within the operation timeout of the client
@@ -27,16 +27,16 @@ public interface Contended {
     CompletableFuture<QueueView> viewAsync();
 
     /**
-     * Asks all present holders to let go. A holder that has registered {@link LockLease#onRevokeRequested} receives the
-     * request and decides. The caller need not wait for the lock.
+     * Asks all present holders to release their leases. A holder that has registered
+     * {@link LockLease#onRevokeRequested} receives the request and decides. The caller need not wait for the lock.
      *
      * <p>A later request replaces one that its holders have not seen yet. The request ends with the session of this
      * client, or with that of a client that asks at the same moment. Keep the client open until the holders have
      * reacted.
      *
      * @param reason for the people who operate the holder; at most {@value #MAX_REASON} characters
-     * @return how many holders were asked; zero if there is none. On ZooKeeper, the request may miss a holder that got
-     *     its turn a moment ago
+     * @return how many holders were asked; zero if there is none. On ZooKeeper, the request may miss a holder that was
+     *     granted a moment ago
      * @throws IllegalArgumentException if the reason is too long
      * @throws InterruptedException if the thread is interrupted while it waits for the answer; the holders may have
      *     been asked
@@ -45,6 +45,6 @@ public interface Contended {
      */
     int requestRevocation(String reason) throws InterruptedException;
 
-    /** Asks all present holders to let go, without blocking. See {@link #requestRevocation}. */
+    /** Asks all present holders to release their leases, without blocking. See {@link #requestRevocation}. */
     CompletableFuture<Integer> requestRevocationAsync(String reason);
 }

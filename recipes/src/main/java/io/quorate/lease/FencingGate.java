@@ -5,8 +5,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The rule that makes a resource safe against stale holders: accept a token only if it is at least the highest one
- * seen.
+ * Protects a resource from stale holders: accepts a token only if it is at least the highest one seen.
  *
  * <p>It belongs where the resource is, since only there can the check and the action be one step. This class is that
  * rule for a resource in this process; a database keeps the highest token in a column and puts the comparison into the

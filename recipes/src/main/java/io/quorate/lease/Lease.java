@@ -24,7 +24,7 @@ public interface Lease {
      */
     long token();
 
-    /** Returns the state, judged at this moment as {@link #isHeld()} does. */
+    /** Returns the state, evaluated at this moment as {@link #isHeld()} does. */
     State state();
 
     /**
@@ -62,7 +62,7 @@ public interface Lease {
 
     /**
      * Registers a callback for the loss of the lease. The callback executor runs it at most once, after the state has
-     * changed, and at once if the lease is lost already. It does not run after the holder gave the lease back.
+     * changed, and at once if the lease is lost already. It does not run after the holder released the lease.
      *
      * @return closes to forget the callback
      */
@@ -77,7 +77,7 @@ public interface Lease {
          * deadline.
          */
         SUSPENDED,
-        /** Given back by its holder. Terminal. */
+        /** Released by its holder. Terminal. */
         RELEASED,
         /** Lost; {@link Lease#onLost} reports the cause. Terminal. */
         LOST
@@ -110,10 +110,10 @@ public interface Lease {
         ENTRY_DELETED("another client or an operator deleted its entry"),
         /**
          * The backend refused or ended the watch on the entry. The holder would not have noticed an eviction, so the
-         * client gave the entry back.
+         * client removed the entry.
          */
         WATCH_FAILED("the backend refused to watch its entry"),
-        /** The holder gave it back. */
+        /** The holder released the lease. */
         RELEASED("it was released");
 
         private final String description;

@@ -28,40 +28,40 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The places of one session in one queue, shared by all its waiters and holders there.
+ * The waiters and holders of one session in one queue.
  *
- * <p>The line judges only the first of the session's waiting places, and watches only the tickets that block it,
- * because no place behind it can have a turn earlier. So a hand-over is one notification to one session. It needs no
- * request if the place was right behind the ticket that has left.
+ * <p>This class evaluates only the session's first waiter, and watches only the tickets that block it, because no later
+ * waiter can be granted earlier. So a hand-over is one notification to one session. It needs no request if the waiter
+ * was right behind the ticket that has left.
  *
- * <p>A turn becomes a grant only while the session is connected, the ticket was seen over the present connection, and
- * the proven deadline lies ahead. Then the ticket exists, and no other client can have the turn.
+ * <p>A ticket that the rule allows is granted only while the session is connected, the ticket was seen over the present
+ * connection, and the proven deadline lies ahead. Then the ticket exists, and no client can hold a conflicting lease.
  *
- * <p>The line keeps no ticket that it cannot follow. If the backend refuses or ends a watch, the waiters that depend on
- * it fail and give their tickets back, and a holder loses its lease. Later places try again.
+ * <p>The session keeps no ticket that it cannot follow. If the backend refuses or ends a watch, the waiters that depend
+ * on it fail and release their tickets, and a holder loses its lease. Later waiters try again.
  *
  * <p>Confined to the session's event loop.
  */
 final class LocalQueue implements QueueTracker.Listener {
 
-    /** How many places of the session wait before another one is taken without a list of the tickets ahead of it. */
+    /** How many waiters the session has before it requests a ticket without a list of the tickets ahead of it. */
     private static final int CROWD = 8;
 
     private final Session session;
     private final QueueTracker tracker;
 
     /**
-     * The waiting places by the revisions of their tickets, which give the order even if the queue was deleted and
-     * created again. Places of both queues can wait here until the news of the deletion arrives.
+     * The waiters by the revisions of their tickets, which give the order even if the queue was deleted and created
+     * again. Waiters of both queues can be here until the news of the deletion arrives.
      */
     private final NavigableMap<Long, Waiter> waiting = new TreeMap<>();
 
     private final Map<QueueEntry, Ownership> owned = new LinkedHashMap<>();
 
-    /** The places that do not know yet whether they have to wait. */
-    private final Queue<Waiter> untold = new ArrayDeque<>();
+    /** The waiters that do not know yet whether they have to wait. */
+    private final Queue<Waiter> unnotified = new ArrayDeque<>();
 
-    /** Whether the first of the waiting places has to wait, and with it all others. */
+    /** Whether the first waiter has to wait, and with it all others. */
     private boolean blocked;
 
     private int enqueuing;
@@ -70,7 +70,7 @@ final class LocalQueue implements QueueTracker.Listener {
     private long suspensions;
 
     private boolean confirming;
-    private boolean idleSinceLastLook;
+    private boolean idleSinceLastCheck;
     private @Nullable SettingWatch setting;
 
     /**
@@ -88,56 +88,56 @@ final class LocalQueue implements QueueTracker.Listener {
     }
 
     /** Begins to watch the setting on which the rule of the queue depends. Later requests are sent behind this one. */
-    void watchSetting(QueueSetting place) {
+    void watchSetting(QueueSetting wanted) {
         if (setting == null || setting.failure() != null) {
-            setting = new SettingWatch(session, place, this::settingChanged, this::cannotWait);
+            setting = new SettingWatch(session, wanted, this::settingChanged, this::cannotWait);
         }
     }
 
-    /** Remembers tickets that were seen to share their turn. */
+    /** Remembers tickets that were seen to share their grant. */
     void noteSharing(Set<QueueEntry> entries) {
         tracker.noteSharing(entries);
     }
 
     /**
-     * Returns whether so many places of the session wait here that another one need not know the tickets ahead of it:
-     * its turn comes after theirs. This saves the backend a list of the whole queue for each ticket.
+     * Returns whether the session has so many waiters here that another one need not know the tickets ahead of it: its
+     * grant comes after theirs. This saves the backend a list of the whole queue for each ticket.
      */
     boolean isCrowded() {
         return enqueuing + waiting.size() >= CROWD;
     }
 
     /**
-     * Adds a place whose ticket was requested.
+     * Adds a waiter whose ticket was requested.
      *
      * @param request completes with the ticket
      * @param listed whether the ticket comes with the list of the tickets ahead of it
      */
-    void expect(Waiter place, CompletableFuture<Ticket> request, boolean listed) {
-        idleSinceLastLook = false;
+    void expect(Waiter waiter, CompletableFuture<Ticket> request, boolean listed) {
+        idleSinceLastCheck = false;
         enqueuing++;
         long asked = suspensions;
         request.whenComplete((ticket, failure) -> {
             enqueuing--;
             if (ticket != null) {
-                arrived(place, ticket, listed, asked == suspensions);
-            } else if (place.end()) {
-                place.failed(Failures.of(failure));
+                arrived(waiter, ticket, listed, asked == suspensions);
+            } else if (waiter.end()) {
+                waiter.failed(Failures.of(failure));
             }
         });
     }
 
-    /** Ends the wait of a place and removes its ticket. Has no effect after the grant. */
-    void leave(Waiter place) {
-        if (!place.end()) {
+    /** Ends a wait and removes its ticket. Has no effect after the grant. */
+    void leave(Waiter waiter) {
+        if (!waiter.end()) {
             return;
         }
-        Ticket ticket = place.ticket;
+        Ticket ticket = waiter.ticket;
         if (ticket == null) {
-            place.withdrawal.run();
+            waiter.withdrawal.run();
         } else {
             boolean first = isFirst(ticket);
-            giveBack(ticket);
+            release(ticket);
             if (first) {
                 evaluate();
             }
@@ -148,7 +148,7 @@ final class LocalQueue implements QueueTracker.Listener {
         return !waiting.isEmpty() && waiting.firstKey() == ticket.revision();
     }
 
-    private void giveBack(Ticket ticket) {
+    private void release(Ticket ticket) {
         waiting.remove(ticket.revision());
         tracker.forget(ticket.place());
         session.dequeue(ticket);
@@ -159,7 +159,7 @@ final class LocalQueue implements QueueTracker.Listener {
         return tracker.size();
     }
 
-    /** Returns whether the session has its turn here. */
+    /** Returns whether the session holds a lease here. */
     boolean isHeldHere() {
         return owned.values().stream().anyMatch(Ownership::isHeld);
     }
@@ -169,14 +169,14 @@ final class LocalQueue implements QueueTracker.Listener {
         return enqueuing == 0 && waiting.isEmpty() && owned.isEmpty();
     }
 
-    /** Returns whether the line has been idle since the previous call. */
+    /** Returns whether this queue has been idle since the previous call. */
     boolean wasIdleBefore() {
-        boolean before = idleSinceLastLook;
-        idleSinceLastLook = isIdle();
-        return before && idleSinceLastLook;
+        boolean before = idleSinceLastCheck;
+        idleSinceLastCheck = isIdle();
+        return before && idleSinceLastCheck;
     }
 
-    /** Stops watching. Only an idle line is closed. */
+    /** Stops watching. Only an idle queue is closed. */
     void close() {
         tracker.close();
         SettingWatch current = setting;
@@ -186,7 +186,7 @@ final class LocalQueue implements QueueTracker.Listener {
         }
     }
 
-    /** The session is about to end, or has ended: from now on, the line grants nothing and sends no request. */
+    /** The session is about to end, or has ended: from now on, this queue grants nothing and sends no request. */
     void sessionEnds(SessionState state) {
         end = state == SessionState.CLOSED
                 ? new SessionClosedException(session.id())
@@ -194,7 +194,8 @@ final class LocalQueue implements QueueTracker.Listener {
     }
 
     /**
-     * The state of the session has changed. All lines have learned of a terminal state before, by {@link #sessionEnds}.
+     * The state of the session has changed. All queues have learned of a terminal state before, by
+     * {@link #sessionEnds}.
      */
     void sessionIs(SessionState state) {
         if (state == SessionState.SUSPENDED) {
@@ -221,9 +222,9 @@ final class LocalQueue implements QueueTracker.Listener {
         if (ownership != null) {
             ownership.verified();
         }
-        Waiter place = waiting.get(ticket.revision());
-        if (place != null) {
-            place.seen = true;
+        Waiter waiter = waiting.get(ticket.revision());
+        if (waiter != null) {
+            waiter.seen = true;
             evaluate();
         }
     }
@@ -237,15 +238,15 @@ final class LocalQueue implements QueueTracker.Listener {
             if (ownership != null) {
                 lost.add(ownership);
             }
-            Waiter place = waiting.remove(ticket.revision());
-            if (place != null) {
-                removed.add(place);
+            Waiter waiter = waiting.remove(ticket.revision());
+            if (waiter != null) {
+                removed.add(waiter);
             }
         }
         lost.forEach(ownership -> ownership.lose(LossCause.ENTRY_DELETED));
-        for (Waiter place : removed) {
-            if (place.end()) {
-                place.removed();
+        for (Waiter waiter : removed) {
+            if (waiter.end()) {
+                waiter.removed();
             }
         }
     }
@@ -270,9 +271,9 @@ final class LocalQueue implements QueueTracker.Listener {
         if (ownership != null) {
             ownership.lose(LossCause.WATCH_FAILED);
         }
-        Waiter place = waiting.get(ticket.revision());
-        if (place != null) {
-            refuse(place, cause);
+        Waiter waiter = waiting.get(ticket.revision());
+        if (waiter != null) {
+            refuse(waiter, cause);
             evaluate();
         }
     }
@@ -284,7 +285,7 @@ final class LocalQueue implements QueueTracker.Listener {
         }
         // The session lives on, and its tickets would keep all others waiting.
         List<Waiter> all = List.copyOf(waiting.values());
-        all.forEach(place -> giveBack(place.ticket()));
+        all.forEach(waiter -> release(waiter.ticket()));
         fail(all, cause);
         evaluate();
     }
@@ -308,98 +309,100 @@ final class LocalQueue implements QueueTracker.Listener {
      *     may have been created long ago and deleted since, and the tickets ahead of it may have left after that. Its
      *     arrival then does not prove that it exists.
      */
-    private void arrived(Waiter place, Ticket ticket, boolean listed, boolean fresh) {
-        if (place.isEnded()) {
+    private void arrived(Waiter waiter, Ticket ticket, boolean listed, boolean fresh) {
+        if (waiter.isEnded()) {
             session.dequeue(ticket);
             return;
         }
-        place.ticket = ticket;
+        waiter.ticket = ticket;
         QuorateException ending = end == null && setting != null ? setting.failure() : end;
         if (ending != null) {
             session.dequeue(ticket);
-            place.end();
-            place.failed(ending);
+            waiter.end();
+            waiter.failed(ending);
             return;
         }
-        place.seen = fresh && !watchesBeforeGrant && session.state() == SessionState.CONNECTED;
-        waiting.put(ticket.revision(), place);
+        waiter.seen = fresh && !watchesBeforeGrant && session.state() == SessionState.CONNECTED;
+        waiting.put(ticket.revision(), waiter);
         tracker.arrived(ticket, listed);
-        boolean told = place.isEnded() || isToldHowItStands(place, listed);
+        boolean notified = waiter.isEnded() || notifyIfDecided(waiter, listed);
         if (listed || isFirst(ticket)) {
             evaluate();
         } else if (isOpen()) {
             tracker.watchOwnSoon(false);
         }
-        if (!told && !place.isEnded()) {
-            untold.add(place);
+        if (!notified && !waiter.isEnded()) {
+            unnotified.add(waiter);
         }
         if (blocked) {
-            tellUntold();
+            notifyWaiting();
         }
     }
 
-    private boolean isToldHowItStands(Waiter place, boolean listed) {
-        Decision verdict = listed ? verdict(place) : verdict(place, List.of());
-        if (verdict instanceof Decision.Refused refused) {
-            refuse(place, refused.cause());
-        } else if (verdict instanceof Decision.Blocked behind
-                && !behind.blockers().isEmpty()) {
-            place.hasToWait();
+    /** Notifies a new waiter if its ticket is refused or blocked, and returns whether it is. */
+    private boolean notifyIfDecided(Waiter waiter, boolean listed) {
+        Decision decision = listed ? decide(waiter) : decide(waiter, List.of());
+        if (decision instanceof Decision.Refused refused) {
+            refuse(waiter, refused.cause());
+        } else if (decision instanceof Decision.Blocked blocking
+                && !blocking.blockers().isEmpty()) {
+            waiter.hasToWait();
         } else {
             return false;
         }
         return true;
     }
 
-    /** Tells the places behind a blocked one that they have to wait. */
-    private void tellUntold() {
-        for (Waiter place = untold.poll(); place != null; place = untold.poll()) {
-            if (!place.isEnded()) {
-                place.hasToWait();
+    /** Notifies the waiters behind a blocked one that they have to wait. */
+    private void notifyWaiting() {
+        for (Waiter waiter = unnotified.poll(); waiter != null; waiter = unnotified.poll()) {
+            if (!waiter.isEnded()) {
+                waiter.hasToWait();
             }
         }
     }
 
-    private Decision verdict(Waiter place) {
-        return verdict(place, tracker.ahead(place.ticket().place()));
+    private Decision decide(Waiter waiter) {
+        return decide(waiter, tracker.ahead(waiter.ticket().place()));
     }
 
-    private Decision verdict(Waiter place, List<QueueEntry> ahead) {
+    private Decision decide(Waiter waiter, List<QueueEntry> ahead) {
         SettingWatch current = setting;
         Optional<Entry> known = current == null ? Optional.empty() : current.current();
         try {
-            return place.rule.evaluate(new QueueState(place.ticket().place().label(), ahead, tracker.sharing(), known));
+            return waiter.rule.evaluate(
+                    new QueueState(waiter.ticket().place().label(), ahead, tracker.sharing(), known));
         } catch (RuntimeException e) {
             // The rule may be the user's. Its ticket must not stay and block all others.
             return Decision.refused(Failures.of(e));
         }
     }
 
-    private void refuse(Waiter place, QuorateException cause) {
-        giveBack(place.ticket());
-        if (place.end()) {
-            place.failed(cause);
+    private void refuse(Waiter waiter, QuorateException cause) {
+        release(waiter.ticket());
+        if (waiter.end()) {
+            waiter.failed(cause);
         }
     }
 
-    /** Refuses the places that can never have a turn under the new setting, and grants the turns that these allow. */
+    /** Refuses the waiters that the new setting can never grant, and grants those that it allows. */
     private void settingChanged() {
-        for (Waiter place : List.copyOf(waiting.values())) {
-            if (place.isEnded()) {
+        for (Waiter waiter : List.copyOf(waiting.values())) {
+            if (waiter.isEnded()) {
                 continue;
             }
-            Decision alone = verdict(place, List.of());
+            Decision alone = decide(waiter, List.of());
             if (alone instanceof Decision.Refused refused) {
-                refuse(place, refused.cause());
+                refuse(waiter, refused.cause());
             } else if (alone instanceof Decision.Blocked) {
                 // The setting exists, but is malformed.
-                place.hasToWait();
+                waiter.hasToWait();
             }
         }
         evaluate();
     }
 
-    /** Grants turns from the front. Watches the tickets that keep the first of the remaining places from its turn. */
+    /** Grants tickets from the front. Watches the tickets that block the first remaining waiter. */
     private void evaluate() {
         blocked = false;
         while (isOpen() && !waiting.isEmpty()) {
@@ -408,40 +411,40 @@ final class LocalQueue implements QueueTracker.Listener {
                 tracker.read();
                 return;
             }
-            Decision verdict = verdict(first);
-            if (verdict instanceof Decision.Refused refused) {
+            Decision decision = decide(first);
+            if (decision instanceof Decision.Refused refused) {
                 refuse(first, refused.cause());
-            } else if (verdict instanceof Decision.Granted && mayBeGranted(first)) {
+            } else if (decision instanceof Decision.Granted && mayBeGranted(first)) {
                 waiting.remove(first.ticket().revision());
                 grant(first);
             } else {
-                await(first, verdict);
+                await(first, decision);
                 return;
             }
         }
         if (isOpen()) {
-            untold.clear();
+            unnotified.clear();
             tracker.watchBlockers(List.of(), true);
         }
     }
 
-    private boolean mayBeGranted(Waiter place) {
-        return place.seen
-                && tracker.isCertain(place.ticket().place())
+    private boolean mayBeGranted(Waiter waiter) {
+        return waiter.seen
+                && tracker.isCertain(waiter.ticket().place())
                 && session.state() == SessionState.CONNECTED
                 && isProven();
     }
 
-    /** Sets the watches, or sends the request, that will report when a place may be granted its turn. */
-    private void await(Waiter place, Decision verdict) {
-        Ticket ticket = place.ticket();
-        if (verdict instanceof Decision.Blocked behind) {
-            tracker.watchBlockers(behind.blockers(), isReadAgain(place, behind));
-            blocked = !behind.blockers().isEmpty();
+    /** Sets the watches, or sends the request, that will report when a waiter may be granted. */
+    private void await(Waiter waiter, Decision decision) {
+        Ticket ticket = waiter.ticket();
+        if (decision instanceof Decision.Blocked blocking) {
+            tracker.watchBlockers(blocking.blockers(), isReadAgain(waiter, blocking));
+            blocked = !blocking.blockers().isEmpty();
             if (blocked) {
-                tellUntold();
+                notifyWaiting();
             }
-        } else if (!place.seen || !tracker.isCertain(ticket.place())) {
+        } else if (!waiter.seen || !tracker.isCertain(ticket.place())) {
             tracker.watchOwn(ticket.revision());
         } else if (session.state() == SessionState.CONNECTED) {
             tracker.watchOwnSoon(false);
@@ -450,10 +453,10 @@ final class LocalQueue implements QueueTracker.Listener {
     }
 
     /** Returns whether the queue has to be read when the blockers have left, because others may then be in the way. */
-    private boolean isReadAgain(Waiter place, Decision.Blocked behind) {
-        List<QueueEntry> others = tracker.ahead(place.ticket().place());
-        others.removeAll(behind.blockers());
-        return verdict(place, others) instanceof Decision.Blocked;
+    private boolean isReadAgain(Waiter waiter, Decision.Blocked blocking) {
+        List<QueueEntry> others = tracker.ahead(waiter.ticket().place());
+        others.removeAll(blocking.blockers());
+        return decide(waiter, others) instanceof Decision.Blocked;
     }
 
     /**
@@ -503,10 +506,10 @@ final class LocalQueue implements QueueTracker.Listener {
         fail(all, cause);
     }
 
-    private static void fail(List<Waiter> places, QuorateException cause) {
-        for (Waiter place : places) {
-            if (place.end()) {
-                place.failed(cause);
+    private static void fail(List<Waiter> waiters, QuorateException cause) {
+        for (Waiter waiter : waiters) {
+            if (waiter.end()) {
+                waiter.failed(cause);
             }
         }
     }

@@ -44,7 +44,7 @@ public sealed interface LockEvent extends QuorateListener.Event {
     }
 
     /**
-     * The holder gave a lock back.
+     * The holder released a lock.
      *
      * @param held the time since the grant
      */
@@ -56,7 +56,7 @@ public sealed interface LockEvent extends QuorateListener.Event {
     }
 
     /**
-     * The client lost a lock that it had not given back.
+     * The client lost a lock that it had not released.
      *
      * @param held the time since the grant
      */

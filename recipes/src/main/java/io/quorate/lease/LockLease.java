@@ -7,12 +7,11 @@ import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** A lock, a permit or several locks that are held. Closing the lease gives them back. */
+/** A lock, a permit or several locks that are held. Closing the lease releases them. */
 public interface LockLease extends Lease, AutoCloseable {
 
     /**
-     * Gives the lock back. Idempotent. Does nothing if the lease is lost, and never affects the lease of a later
-     * holder.
+     * Releases the lock. Idempotent. Does nothing if the lease is lost, and never affects the lease of a later holder.
      *
      * <p>The lease has ended when this returns. The future completes once the next waiter can have the lock; it never
      * fails. The client repeats the removal until the backend confirms it or the session ends, which frees the lock as
@@ -20,12 +19,12 @@ public interface LockLease extends Lease, AutoCloseable {
      */
     CompletableFuture<Void> closeAsync();
 
-    /** Gives the lock back as {@link #closeAsync()} does, without waiting for the backend. */
+    /** Releases the lock as {@link #closeAsync()} does, without waiting for the backend. */
     @Override
     void close();
 
     /**
-     * Registers a callback for requests to let go; see {@link Contended#requestRevocation}. The callback executor runs
+     * Registers a callback for revocation requests; see {@link Contended#requestRevocation}. The callback executor runs
      * it, one call at a time, at once if there is a request, and not after the lease has ended. If several requests
      * arrive in quick succession, the callback receives the last one, and perhaps earlier ones before it. The callback
      * decides whether to release.
@@ -37,7 +36,7 @@ public interface LockLease extends Lease, AutoCloseable {
     Subscription onRevokeRequested(Consumer<RevocationRequest> callback);
 
     /**
-     * A request to let go of a lease. The holder decides.
+     * A request to release a lease. The holder decides.
      *
      * @param requestedBy the owner name of the client that asks
      * @param reason why, in its words

@@ -25,7 +25,7 @@ final class LockObservation implements WaitQueue.Observer {
         this.events = events;
     }
 
-    /** Returns an observer of one attempt for the lock, semaphore or the like of the given name. */
+    /** Returns an observer of one attempt for the recipe of the given name. */
     static WaitQueue.Observer of(String name, RecipeContext events) {
         return events.hasListener()
                 ? new LockObservation(QuorateListener.Event.familyOf(name), events)

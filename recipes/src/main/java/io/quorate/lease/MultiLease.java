@@ -19,8 +19,8 @@ final class MultiLease extends ForwardingLease implements LockLease {
     MultiLease(String description, List<Ownership> parts) {
         super(description, parts.get(0));
         this.parts = parts;
-        Consumer<LossCause> giveBackTheRest = cause -> close();
-        parts.forEach(part -> part.onLost(giveBackTheRest));
+        Consumer<LossCause> releaseTheRest = cause -> close();
+        parts.forEach(part -> part.onLost(releaseTheRest));
     }
 
     @Override
@@ -62,9 +62,9 @@ final class MultiLease extends ForwardingLease implements LockLease {
 
     /** Several parts are lost together with their session. The callback runs for the first of them only. */
     private static <T> Consumer<T> once(Consumer<T> callback) {
-        AtomicBoolean told = new AtomicBoolean();
+        AtomicBoolean notified = new AtomicBoolean();
         return value -> {
-            if (told.compareAndSet(false, true)) {
+            if (notified.compareAndSet(false, true)) {
                 callback.accept(value);
             }
         };

@@ -134,7 +134,7 @@ final class OwnTickets {
     }
 
     /** Marks all tickets as uncertain, because another one has left, except the confirmed ones. */
-    void doubtAllBut(Predicate<QueueEntry> isConfirmed) {
+    void markUncertainExcept(Predicate<QueueEntry> isConfirmed) {
         // A new set: one from which thousands were removed would still take time in proportion to them.
         Set<QueueEntry> still = new HashSet<>();
         for (QueueEntry entry : certain) {

@@ -29,15 +29,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A granted ticket: the lease of a lock, and what all other leases and leaderships are made of.
+ * A granted ticket: the lease of a lock, and the base of all other leases and leaderships.
  *
  * <p>The thread that first observes the end, such as a deadline that has passed or a deleted entry, sets its cause by
- * one compare-and-set. It then calls the callbacks and gives the ticket back. Everything else happens on the session's
+ * one compare-and-set. It then calls the callbacks and removes the ticket. Everything else happens on the session's
  * event loop.
  */
 final class Ownership implements TicketLease {
 
-    private final String what;
+    private final String description;
     private final Session session;
     private final Ticket ticket;
     private final SuspensionPolicy policy;
@@ -52,12 +52,12 @@ final class Ownership implements TicketLease {
     private final AtomicReference<@Nullable LossCause> end = new AtomicReference<>();
 
     /** Whether the session has lost its connection, and the ticket was not seen since. */
-    private volatile boolean doubtful;
+    private volatile boolean isSuspended;
 
-    private final CompletableFuture<Void> given = new CompletableFuture<>();
+    private final CompletableFuture<Void> removal = new CompletableFuture<>();
 
-    /** The watches for requests to let go; touched on the event loop only. */
-    private final List<Revocation.Listening> revocations = new ArrayList<>();
+    /** The watches for revocation requests; touched on the event loop only. */
+    private final List<Revocation.HolderWatch> revocations = new ArrayList<>();
 
     /** Runs when the ticket is removed; touched on the event loop only. */
     private Runnable onRemoved = () -> {};
@@ -68,24 +68,24 @@ final class Ownership implements TicketLease {
     /**
      * Creates the ownership of a ticket that was just granted, on the event loop.
      *
-     * @param what what is owned, in words, for error messages
+     * @param description the held thing in words, for error messages
      * @param callbackExecutor where callbacks run, one at a time
      * @param onEnd called once when the ownership ends, also by a release. The thread that ends it calls this after it
      *     has changed the state and requested the removal of the ticket. It must not wait
      */
     Ownership(
-            String what,
+            String description,
             Session session,
             Ticket ticket,
             SuspensionPolicy policy,
             Executor callbackExecutor,
             Consumer<LossCause> onEnd) {
-        this.what = what;
+        this.description = description;
         this.session = session;
         this.ticket = ticket;
         this.policy = policy;
         this.callbackExecutor = callbackExecutor;
-        this.loss = new Listeners<>(what, callback -> callbacks().execute(callback));
+        this.loss = new Listeners<>(description, callback -> callbacks().execute(callback));
         this.onEnd = onEnd;
     }
 
@@ -113,7 +113,7 @@ final class Ownership implements TicketLease {
     @Override
     public Lease.State state() {
         if (isHeld()) {
-            return doubtful ? Lease.State.SUSPENDED : Lease.State.HELD;
+            return isSuspended ? Lease.State.SUSPENDED : Lease.State.HELD;
         }
         return end.get() == LossCause.RELEASED ? Lease.State.RELEASED : Lease.State.LOST;
     }
@@ -148,18 +148,18 @@ final class Ownership implements TicketLease {
 
     @Override
     public void ensureHeld(Duration atLeast) {
-        ensureHeld(this, what, atLeast);
+        ensureHeld(this, description, atLeast);
     }
 
-    /** Does what {@link Lease#ensureHeld(Duration)} promises, for any lease. */
-    static void ensureHeld(Lease lease, String what, Duration atLeast) {
+    /** Implements {@link Lease#ensureHeld(Duration)} for any lease. */
+    static void ensureHeld(Lease lease, String description, Duration atLeast) {
         if (atLeast.isNegative()) {
             throw new IllegalArgumentException("the time must not be negative, but is " + atLeast);
         }
         lease.ensureHeld();
         Duration remaining = lease.remaining();
         if (remaining.compareTo(atLeast) < 0) {
-            throw OwnershipLostException.provenTooShortly(what, lease.token(), remaining, atLeast);
+            throw OwnershipLostException.provenTooShortly(description, lease.token(), remaining, atLeast);
         }
     }
 
@@ -202,20 +202,20 @@ final class Ownership implements TicketLease {
     @Override
     public Subscription onRevokeRequested(Consumer<LockLease.RevocationRequest> callback) {
         requireNonNull(callback, "callback");
-        Revocation.Listening listening = new Revocation.Listening(session, ticket, callbacks(), callback);
+        Revocation.HolderWatch watch = new Revocation.HolderWatch(session, ticket, callbacks(), callback);
         try {
             session.eventLoop().execute(() -> {
                 if (end.get() == null) {
-                    revocations.removeIf(Revocation.Listening::isClosed);
-                    revocations.add(listening);
-                    listening.open();
+                    revocations.removeIf(Revocation.HolderWatch::isClosed);
+                    revocations.add(watch);
+                    watch.open();
                 }
             });
         } catch (RejectedExecutionException e) {
-            // The session has ended, and there is nothing left to let go of.
-            listening.close();
+            // The session has ended, and there is nothing left to release.
+            watch.close();
         }
-        return listening;
+        return watch;
     }
 
     @Override
@@ -223,7 +223,7 @@ final class Ownership implements TicketLease {
         return release().copy();
     }
 
-    /** Does by the calling thread what can be done without waiting, so that no other thread has to wake up. */
+    /** Sends the release from the calling thread if that needs no waiting, so that no other thread has to wake up. */
     @Override
     public void close() {
         CompletableFuture<Void> unused = session.eventLoop().runUntil(this::release, Duration.ZERO);
@@ -231,13 +231,13 @@ final class Ownership implements TicketLease {
 
     private CompletableFuture<Void> release() {
         lose(LossCause.RELEASED);
-        return given;
+        return removal;
     }
 
-    /** Describes what is owned, with its token. */
+    /** Returns the description with the token and the state. */
     @Override
     public String toString() {
-        return printable(what + " (token " + token() + ", " + state() + ")");
+        return printable(description + " (token " + token() + ", " + state() + ")");
     }
 
     /** The session has lost its connection. Called on the event loop. */
@@ -245,13 +245,13 @@ final class Ownership implements TicketLease {
         if (policy == SuspensionPolicy.FAIL_FAST) {
             lose(LossCause.CONNECTION_LOST);
         } else {
-            doubtful = true;
+            isSuspended = true;
         }
     }
 
     /** After a reconnection the entry was seen to be there still. Called on the event loop. */
     void verified() {
-        doubtful = false;
+        isSuspended = false;
     }
 
     @Override
@@ -262,34 +262,34 @@ final class Ownership implements TicketLease {
         if (cause != LossCause.RELEASED) {
             loss.complete(cause);
         }
-        giveBack();
+        removeTicket();
         onEnd.accept(cause);
     }
 
-    private void giveBack() {
+    private void removeTicket() {
         try {
             session.eventLoop().execute(() -> {
                 forgetDeadline();
-                revocations.forEach(Revocation.Listening::close);
+                revocations.forEach(Revocation.HolderWatch::close);
                 session.dequeue(ticket).whenComplete((done, failure) -> {
                     if (failure == null) {
                         onRemoved.run();
                     }
-                    givenBack(failure);
+                    completeRemoval(failure);
                 });
             });
         } catch (RejectedExecutionException e) {
             // The session has ended, and with it the ticket.
-            given.complete(null);
+            removal.complete(null);
         }
     }
 
     /** A session that is being closed takes no more operations; the ticket goes with it, a moment later. */
-    private void givenBack(@Nullable Throwable failure) {
+    private void completeRemoval(@Nullable Throwable failure) {
         if (failure != null && Failures.of(failure) instanceof SessionClosedException) {
-            session.closeAsync().whenComplete((closed, unclean) -> given.complete(null));
+            session.closeAsync().whenComplete((closed, unclean) -> removal.complete(null));
         } else {
-            given.complete(null);
+            removal.complete(null);
         }
     }
 
@@ -318,7 +318,7 @@ final class Ownership implements TicketLease {
 
     private SerialExecutor callbacks() {
         return requireNonNull(callbacks.updateAndGet(
-                present -> present == null ? new SerialExecutor(what, callbackExecutor) : present));
+                present -> present == null ? new SerialExecutor(description, callbackExecutor) : present));
     }
 
     /** Returns the cause of a loss by the end of a session, which is in the given terminal state. */
@@ -329,6 +329,6 @@ final class Ownership implements TicketLease {
     private OwnershipLostException lostException() {
         // The state is lost for good by now, so that the cause is there.
         String cause = lossCause().map(LossCause::description).orElse("it is not held");
-        return new OwnershipLostException(what, token(), cause);
+        return new OwnershipLostException(description, token(), cause);
     }
 }

@@ -81,9 +81,8 @@ final class QueueAcquirable<L extends LockLease> implements Acquirable<L> {
     }
 
     private <T> Acquisition<T> acquisition(
-            boolean onlyAtOnce, Executor completion, Function<Optional<List<Ownership>>, T> toResult) {
-        return new Acquisition<>(
-                context, spec, onlyAtOnce, completion, LockObservation.of(spec.name(), context), toResult);
+            boolean isTry, Executor completion, Function<Optional<List<Ownership>>, T> toResult) {
+        return new Acquisition<>(context, spec, isTry, completion, LockObservation.of(spec.name(), context), toResult);
     }
 
     @Override

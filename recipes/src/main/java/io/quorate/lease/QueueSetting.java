@@ -6,7 +6,7 @@ import io.quorate.Key;
 /**
  * The entry beside a queue on which the rule of the queue depends.
  *
- * @param key where it is
+ * @param key the key of the entry
  * @param initial its value until a client changes it
  */
 record QueueSetting(Key key, Bytes initial) {}

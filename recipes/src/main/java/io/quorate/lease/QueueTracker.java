@@ -40,26 +40,26 @@ import org.slf4j.Logger;
  * <ol>
  *   <li>The backend returns each new ticket with the list of all tickets ahead of it, in order. No ticket can get ahead
  *       later, so this list only shrinks.
- *   <li>The known line is the list of the newest ticket, followed by that ticket. {@linkplain Ticket#revision()
+ *   <li>The known order is the list of the newest ticket, followed by that ticket. {@linkplain Ticket#revision()
  *       Revisions} order the tickets, because they always increase. An older ticket that still exists is in the list of
  *       a newer one, after exactly the tickets that are still ahead of it. If it is missing there, it has left. The
  *       order in which the replies arrive does not matter, because the list of an older ticket is ignored.
  *   <li>This class never sorts tickets, and compares names only for equality. The sequence numbers of a queue that was
  *       deleted and created again start from zero, so they do not order tickets of both queues.
- *   <li>Apart from a newer list, only its absence removes a ticket from the line, and only if the observed state is not
- *       older than one in which the session knew the ticket to exist. This holds for a watch or a listing that the
- *       session requested while the ticket was in the line. Names are never reused, so a ticket that has left does not
+ *   <li>Apart from a newer list, only its absence removes a ticket from the order, and only if the observed state is
+ *       not older than one in which the session knew the ticket to exist. This holds for a watch or a listing that the
+ *       session requested while the ticket was in the order. Names are never reused, so a ticket that has left does not
  *       come back.
  *   <li>A list that arrives after the notification of a departure may contain the departed ticket again. That is only
  *       too careful: the session watches the ticket again and finds it absent.
  *   <li>The session watches its own tickets only if they stay for a while. After any departure, an unwatched own ticket
  *       is {@linkplain #isCertain uncertain}, because it may have been deleted earlier. A sufficiently new state
  *       settles it.
- *   <li>A ticket that came without a list gets its place when the session has read the queue. The line is then the list
- *       of the newest such ticket, unless a newer ticket has brought a list in the meantime.
+ *   <li>A ticket that came without a list gets its position when the session has read the queue. The order is then the
+ *       list of the newest such ticket, unless a newer ticket has brought a list in the meantime.
  * </ol>
  *
- * <p>If an awaited ticket leaves and others remain in the line, one request reads the queue again. The session needs
+ * <p>If an awaited ticket leaves and others remain in the order, one request reads the queue again. The session needs
  * none if the backend has said which ticket is now the first, and that is the session's own.
  *
  * <p>A ticket that waits for many others at the same time watches the queue as a whole. The backend sends no
@@ -77,7 +77,7 @@ final class QueueTracker {
     private static final Logger log = EscapingLogger.of(QueueTracker.class);
 
     /** The interval at which names are listed if no watch can report a departure. */
-    private static final Duration LOOK_INTERVAL = Duration.ofMillis(500);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     /**
      * How long the session holds a ticket before it watches it. Most locks are released earlier, and the reply to the
@@ -100,7 +100,7 @@ final class QueueTracker {
      */
     private static final int MAX_WAITING_WATCHED = 16;
 
-    /** The owner of places in the queue. Called on the event loop. */
+    /** Receives the changes in the queue. Called on the event loop. */
     interface Listener {
 
         /** Tickets of the session have left the queue. */
@@ -147,9 +147,9 @@ final class QueueTracker {
      * The tickets that have not left as far as the session knows, in the order of the queue. It contains all own
      * tickets except the unlisted ones.
      */
-    private Set<QueueEntry> line = new LinkedHashSet<>();
+    private Set<QueueEntry> order = new LinkedHashSet<>();
 
-    /** The revision of the newest ticket, whose list became the line. */
+    /** The revision of the newest ticket, whose list became the order. */
     private long newest = Long.MIN_VALUE;
 
     /** The number of watches that were requested. */
@@ -168,7 +168,7 @@ final class QueueTracker {
     private boolean unreadable;
 
     private @Nullable QueueWatch whole;
-    private @Nullable Subscription nextLook;
+    private @Nullable Subscription nextPoll;
     private @Nullable Subscription nextWatching;
     private boolean watchesHeld;
 
@@ -187,11 +187,11 @@ final class QueueTracker {
     void arrived(Ticket ticket, boolean listed) {
         own.add(ticket);
         if (ticket.revision() <= newest) {
-            if (!line.contains(ticket.place())) {
+            if (!order.contains(ticket.place())) {
                 ownLeft(List.of(ticket.place()));
             }
         } else if (listed) {
-            lineUp(ticket);
+            adoptOrder(ticket);
         } else {
             own.withoutList(ticket);
         }
@@ -227,8 +227,8 @@ final class QueueTracker {
 
     /** Returns whether an own ticket is known to have existed after the latest departure. */
     boolean isCertain(QueueEntry entry) {
-        TicketWatch sighting = ownWatches.get(entry);
-        return own.isCertain(entry) || (sighting != null && sighting.wasThere);
+        TicketWatch ticketWatch = ownWatches.get(entry);
+        return own.isCertain(entry) || (ticketWatch != null && ticketWatch.wasThere);
     }
 
     /**
@@ -254,10 +254,10 @@ final class QueueTracker {
     void watchOwn(long revision) {
         QueueEntry entry = own.watch(revision);
         if (entry != null) {
-            TicketWatch sighting = new TicketWatch(entry);
-            ownWatches.put(entry, sighting);
-            unconfirmed.add(sighting);
-            sighting.open();
+            TicketWatch ticketWatch = new TicketWatch(entry);
+            ownWatches.put(entry, ticketWatch);
+            unconfirmed.add(ticketWatch);
+            ticketWatch.open();
         }
     }
 
@@ -268,15 +268,15 @@ final class QueueTracker {
         }
     }
 
-    private void lineUp(Ticket ticket) {
-        List<QueueEntry> departed = new ArrayList<>(line);
+    private void adoptOrder(Ticket ticket) {
+        List<QueueEntry> departed = new ArrayList<>(order);
         departed.addAll(own.listed(ticket.revision()));
-        line = new LinkedHashSet<>(ticket.ahead());
-        line.add(ticket.place());
+        order = new LinkedHashSet<>(ticket.ahead());
+        order.add(ticket.place());
         newest = ticket.revision();
         // Tickets noted ahead of this one have left if its list does not name them. No watch would report them.
-        sharing.retainAll(line);
-        departed.removeAll(line);
+        sharing.retainAll(order);
+        departed.removeAll(order);
         QueueWatch all = whole;
         // The list replaces a reading of the queue. If it still contains a ticket that has left, a watch finds that
         // out.
@@ -284,12 +284,12 @@ final class QueueTracker {
         allLeft(departed);
     }
 
-    /** Remembers tickets that share their turn. Tickets that are not in the line do no harm. */
+    /** Remembers tickets that share their grant. Tickets that are not in the order do no harm. */
     void noteSharing(Set<QueueEntry> entries) {
         sharing.addAll(entries);
     }
 
-    /** Forgets an own ticket that was given back before its turn. */
+    /** Forgets an own ticket that was released before its grant. */
     void forget(QueueEntry entry) {
         own.remove(entry);
         left(entry);
@@ -297,22 +297,22 @@ final class QueueTracker {
 
     /** Returns how many tickets are known. */
     int size() {
-        return line.size() + own.unlisted().size();
+        return order.size() + own.unlisted().size();
     }
 
-    /** Returns the tickets ahead of one in the line, in the order of the queue. Some of them may have left. */
+    /** Returns the tickets ahead of a known one, in the order of the queue. Some of them may have left. */
     List<QueueEntry> ahead(QueueEntry entry) {
         List<QueueEntry> ahead = new ArrayList<>();
-        for (QueueEntry each : line) {
+        for (QueueEntry each : order) {
             if (each.equals(entry)) {
                 return ahead;
             }
             ahead.add(each);
         }
-        throw new IllegalArgumentException(printable(entry + " is not in the line"));
+        throw new IllegalArgumentException(printable(entry + " is not among the known tickets"));
     }
 
-    /** Returns the tickets that share their turn although their labels say that they do not. */
+    /** Returns the tickets that share their grant although their labels say that they do not. */
     Set<QueueEntry> sharing() {
         return Collections.unmodifiableSet(sharing);
     }
@@ -320,29 +320,29 @@ final class QueueTracker {
     /**
      * Waits for these tickets to leave, and for no others.
      *
-     * @param looksAgain whether the session reads the queue anyway when they have left, so that its own tickets need no
+     * @param readsAgain whether the session reads the queue anyway when they have left, so that its own tickets need no
      *     watch until then
      */
-    void watchBlockers(List<QueueEntry> blockers, boolean looksAgain) {
+    void watchBlockers(List<QueueEntry> blockers, boolean readsAgain) {
         boolean many = blockers.size() > MAX_BLOCKER_WATCHES;
         List<QueueEntry> wanted = many || unreadable ? List.of() : blockers;
         if (!many || unreadable) {
             closeWhole();
         }
-        for (TicketWatch sighting : List.copyOf(blockerWatches.values())) {
-            if (!wanted.contains(sighting.entry)) {
-                sighting.close();
+        for (TicketWatch ticketWatch : List.copyOf(blockerWatches.values())) {
+            if (!wanted.contains(ticketWatch.entry)) {
+                ticketWatch.close();
             }
         }
         boolean reads = (outdated || reading) && !isWatched(wanted);
-        if (many || unreadable || !(reads || looksAgain)) {
+        if (many || unreadable || !(reads || readsAgain)) {
             // First, because a blocker may leave after the session's own ticket was deleted.
             watchOwn();
         } else if (!own.isEmpty()) {
             watchOwnSoon(false);
         }
         if (unreadable) {
-            lookAgain(!blockers.isEmpty());
+            poll(!blockers.isEmpty());
         } else if (many) {
             watchWhole();
         } else if (reads) {
@@ -366,18 +366,18 @@ final class QueueTracker {
         List.copyOf(blockerWatches.values()).forEach(TicketWatch::close);
         List.copyOf(ownWatches.values()).forEach(TicketWatch::close);
         closeWhole();
-        lookAgain(false);
+        poll(false);
         Subscription planned = nextWatching;
         if (planned != null) {
             planned.close();
         }
         own.clear();
-        line.clear();
+        order.clear();
         sharing.clear();
     }
 
     private void left(QueueEntry entry) {
-        line.remove(entry);
+        order.remove(entry);
         sharing.remove(entry);
         if (reading) {
             leftWhileReading.add(entry);
@@ -386,9 +386,9 @@ final class QueueTracker {
         close(ownWatches.get(entry));
     }
 
-    private static void close(@Nullable TicketWatch sighting) {
-        if (sighting != null) {
-            sighting.close();
+    private static void close(@Nullable TicketWatch ticketWatch) {
+        if (ticketWatch != null) {
+            ticketWatch.close();
         }
     }
 
@@ -405,8 +405,8 @@ final class QueueTracker {
         } else {
             outdated = true;
         }
-        doubt(asked);
-        first.filter(line::contains).ifPresent(ticket -> {
+        markUncertain(asked);
+        first.filter(order::contains).ifPresent(ticket -> {
             own.seen(List.of(ticket));
             allLeft(ahead(ticket));
         });
@@ -419,14 +419,14 @@ final class QueueTracker {
      * @param asked the number of the watch that has reported the departure. Watches that were requested before it would
      *     have reported first
      */
-    private void doubt(long asked) {
+    private void markUncertain(long asked) {
         Set<QueueEntry> watchedBefore = new HashSet<>();
-        for (TicketWatch sighting : unconfirmed) {
-            if (sighting.number < asked) {
-                watchedBefore.add(sighting.entry);
+        for (TicketWatch ticketWatch : unconfirmed) {
+            if (ticketWatch.number < asked) {
+                watchedBefore.add(ticketWatch.entry);
             }
         }
-        own.doubtAllBut(watchedBefore::contains);
+        own.markUncertainExcept(watchedBefore::contains);
         departures++;
     }
 
@@ -467,7 +467,7 @@ final class QueueTracker {
 
     /**
      * Reads the queue, which also shows the tickets ahead of those that came without a list. Only tickets that are in
-     * the line now can be found missing, because the answer may be older than later tickets.
+     * the order now can be found missing, because the answer may be older than later tickets.
      */
     void read() {
         if (reading) {
@@ -477,7 +477,7 @@ final class QueueTracker {
         outdated = false;
         leftWhileReading.clear();
         long departuresBefore = departures;
-        List<QueueEntry> before = new ArrayList<>(line);
+        List<QueueEntry> before = new ArrayList<>(order);
         before.addAll(own.unlisted());
         Ticket unlisted = own.newestUnlisted(Long.MAX_VALUE);
         session.list(queue, Listing.Content.KEYS, Read.ANY).whenComplete((listing, failure) -> {
@@ -495,42 +495,42 @@ final class QueueTracker {
             retainOwn(before, present, departures == departuresBefore);
             if (before.stream().anyMatch(entry -> !present.contains(entry.key()))) {
                 // An own ticket that arrived meanwhile may have left before the others.
-                own.doubtAllBut(entry -> present.contains(entry.key()));
+                own.markUncertainExcept(entry -> present.contains(entry.key()));
             }
             if (unlisted != null) {
-                lineUp(listing.keys(), unlisted.revision());
+                adoptOrder(listing.keys(), unlisted.revision());
             }
             listener.othersChanged();
         });
     }
 
     /**
-     * Puts the tickets that came without a list into the line, up to a revision that was known when the session read
+     * Puts the tickets that came without a list into the order, up to a revision that was known when the session read
      * the queue.
      */
-    private void lineUp(List<Key> keys, long upTo) {
+    private void adoptOrder(List<Key> keys, long upTo) {
         Ticket ticket = own.newestUnlisted(upTo);
         if (ticket == null) {
             return;
         }
         List<QueueEntry> ahead = TryAcquireCheck.tickets(keys.subList(0, keys.indexOf(ticket.key())));
         ahead.removeAll(leftWhileReading);
-        lineUp(new Ticket(queue, ticket.place(), ticket.revision(), ticket.owner(), ahead));
+        adoptOrder(new Ticket(queue, ticket.place(), ticket.revision(), ticket.owner(), ahead));
     }
 
-    private void lookAgain(boolean isWaiting) {
-        Subscription planned = nextLook;
+    private void poll(boolean isWaiting) {
+        Subscription planned = nextPoll;
         if (planned != null && !isWaiting) {
             planned.close();
-            nextLook = null;
+            nextPoll = null;
         } else if (planned == null && isWaiting) {
-            nextLook = session.eventLoop()
+            nextPoll = session.eventLoop()
                     .schedule(
                             () -> {
-                                nextLook = null;
+                                nextPoll = null;
                                 read();
                             },
-                            LOOK_INTERVAL);
+                            POLL_INTERVAL);
         }
     }
 
@@ -625,10 +625,10 @@ final class QueueTracker {
                 // The names are enough to wait, and every client that may join the queue may read them.
                 if (!unreadable) {
                     log.warn(
-                            "{} holds tickets that this session must not read, so that it looks every {} ms whether they have left; "
+                            "{} holds tickets that this session must not read, so it checks every {} ms whether they have left; "
                                     + "give all users of the queue the same rights",
                             queue,
-                            LOOK_INTERVAL.toMillis());
+                            POLL_INTERVAL.toMillis());
                 }
                 unreadable = true;
                 listener.othersChanged();
@@ -638,11 +638,11 @@ final class QueueTracker {
         }
     }
 
-    /** The watch on the whole queue, which lasts while very many tickets are in the way. */
+    /** The watch on the whole queue, which lasts while very many tickets block a waiter. */
     private final class QueueWatch implements WatchListener {
 
         /** The tickets that may be missing from the first batch. */
-        private final List<QueueEntry> before = List.copyOf(line);
+        private final List<QueueEntry> before = List.copyOf(order);
 
         /** All tickets in the queue as of the last batch. */
         private final Set<QueueEntry> there = new HashSet<>();
@@ -663,16 +663,16 @@ final class QueueTracker {
         }
 
         /**
-         * Returns whether the line contains a ticket whose departure this watch will not report, because it has
+         * Returns whether the order contains a ticket whose departure this watch will not report, because it has
          * reported it or never saw the ticket.
          */
         boolean isMissingTickets() {
-            return isComplete && line.stream().anyMatch(entry -> !there.contains(entry) && !own.contains(entry));
+            return isComplete && order.stream().anyMatch(entry -> !there.contains(entry) && !own.contains(entry));
         }
 
         @Override
         public void onBatch(WatchBatch batch) {
-            doubt(number);
+            markUncertain(number);
             for (WatchBatch.Change change : batch.changes()) {
                 if (change instanceof WatchBatch.Change.Left left) {
                     there.remove(left.place());

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 /**
  * The queue for a lock, a semaphore or a leadership at one moment. It is for display: the queue may have changed since.
  *
- * @param holders those who hold it, first come first; for a leadership the leader
- * @param waiters those who wait for it, the next one first
+ * @param holders the holders in the order of their arrival; for a leadership the leader
+ * @param waiters the waiters, the next one first
  */
 public record QueueView(List<Contender> holders, List<Contender> waiters) {
 

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * A request to let go, as it is kept beside the tickets of a queue: one entry per queue, which the next request
- * replaces, and which ends with the session of its requester.
+ * A request to release a lease, as it is stored beside the tickets of a queue: one entry per queue, which the next
+ * request replaces, and which ends with the session of its requester.
  *
  * <p>It names the last of the holders it is meant for by its token. Later holders are not asked.
  *
@@ -61,7 +61,7 @@ record Revocation(long upTo, String requestedBy, String reason) {
     }
 
     /** A holder's watch for requests. Its state is touched on the event loop only. */
-    static final class Listening implements WatchListener, Subscription {
+    static final class HolderWatch implements WatchListener, Subscription {
 
         private final Session session;
         private final Ticket ticket;
@@ -71,7 +71,7 @@ record Revocation(long upTo, String requestedBy, String reason) {
         private boolean hasWarned;
         private volatile boolean closed;
 
-        Listening(Session session, Ticket ticket, Executor executor, Consumer<LockLease.RevocationRequest> callback) {
+        HolderWatch(Session session, Ticket ticket, Executor executor, Consumer<LockLease.RevocationRequest> callback) {
             this.session = session;
             this.ticket = ticket;
             this.executor = executor;
@@ -93,7 +93,7 @@ record Revocation(long upTo, String requestedBy, String reason) {
         public void onBatch(WatchBatch batch) {
             for (WatchBatch.Change change : batch.changes()) {
                 if (change instanceof WatchBatch.Change.Put put) {
-                    tell(put.entry());
+                    deliver(put.entry());
                 }
             }
         }
@@ -114,15 +114,15 @@ record Revocation(long upTo, String requestedBy, String reason) {
             Failures.retryLater(session, this::open);
         }
 
-        private void tell(Entry entry) {
+        private void deliver(Entry entry) {
             of(entry.value())
                     .filter(request -> request.upTo() >= ticket.revision())
                     .ifPresent(request -> {
-                        LockLease.RevocationRequest told = new LockLease.RevocationRequest(
+                        LockLease.RevocationRequest received = new LockLease.RevocationRequest(
                                 request.requestedBy(), request.reason(), entry.createdAt());
                         executor.execute(() -> {
                             if (!closed) {
-                                callback.accept(told);
+                                callback.accept(received);
                             }
                         });
                     });

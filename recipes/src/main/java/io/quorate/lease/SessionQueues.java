@@ -19,22 +19,22 @@ import java.util.concurrent.RejectedExecutionException;
  * The queues in which one session has tickets. Confined to the session's event loop, except for {@link #session()}.
  *
  * <p>A {@link LocalQueue} keeps its state for a few seconds after the last use, because clients often acquire the same
- * lock again soon. The number of idle lines is bounded.
+ * lock again soon. The number of idle queues is bounded.
  */
 final class SessionQueues {
 
-    /** How long an idle line is kept. */
+    /** How long an idle queue is kept. */
     private static final Duration LINGER = Duration.ofSeconds(5);
 
-    /** How many idle lines are kept at most, unless even more are in use. */
+    /** How many idle queues are kept at most, unless even more are in use. */
     private static final int MAX_IDLE = 64;
 
     private final Session session;
-    private final Map<Key, LocalQueue> lines = new LinkedHashMap<>();
+    private final Map<Key, LocalQueue> locals = new LinkedHashMap<>();
     private boolean sweeping;
 
-    /** How many lines there may be before the idle ones are counted again. */
-    private int linesBeforeCount = MAX_IDLE;
+    /** How many queues there may be before the idle ones are counted again. */
+    private int sizeBeforeCount = MAX_IDLE;
 
     private SessionQueues(Session session) {
         this.session = session;
@@ -54,42 +54,42 @@ final class SessionQueues {
 
     /** Returns how many tickets are in a queue as far as the session knows; zero if it has none there. */
     int sizeOf(Key queue) {
-        LocalQueue line = lines.get(queue);
-        return line == null ? 0 : line.size();
+        LocalQueue local = locals.get(queue);
+        return local == null ? 0 : local.size();
     }
 
-    /** Returns whether the session has its turn in a queue. */
+    /** Returns whether the session holds a lease in a queue. */
     boolean isHeldHere(Key queue) {
-        LocalQueue line = lines.get(queue);
-        return line != null && line.isHeldHere();
+        LocalQueue local = locals.get(queue);
+        return local != null && local.isHeldHere();
     }
 
     /** Begins to watch the setting of a queue, which the caller joins next. */
     void watchSetting(Key queue, QueueSetting setting) {
-        line(queue).watchSetting(setting);
+        local(queue).watchSetting(setting);
         // The watch must also end if the backend refuses the ticket at once.
         sweepLater();
     }
 
-    /** Takes note of tickets that were seen to share their turn, ahead of a place that is taken there right after. */
+    /** Remembers tickets that were seen to share their grant. The caller joins the queue next. */
     void noteSharing(Key queue, Set<QueueEntry> entries) {
         if (!entries.isEmpty()) {
-            line(queue).noteSharing(entries);
+            local(queue).noteSharing(entries);
         }
     }
 
-    /** Takes the places, each at the end of its queue, by one commit. */
-    void join(List<? extends Waiter> places, String label, Bytes note) {
-        List<Key> queues = new ArrayList<>(places.size());
-        places.forEach(place -> queues.add(place.queue));
+    /** Requests a ticket for each waiter, at the end of its queue, by one commit. */
+    void join(List<? extends Waiter> waiters, String label, Bytes note) {
+        List<Key> queues = new ArrayList<>(waiters.size());
+        waiters.forEach(waiter -> queues.add(waiter.queue));
         boolean listed = !isCrowded(queues);
         CompletableFuture<List<Ticket>> request = session.enqueueAll(queues, label, note, listed);
         List<CompletableFuture<Ticket>> parts = new ArrayList<>();
-        for (Waiter place : places) {
+        for (Waiter waiter : waiters) {
             CompletableFuture<Ticket> part = new CompletableFuture<>();
             parts.add(part);
-            place.withdrawal = () -> request.cancel(false);
-            line(place.queue).expect(place, part, listed);
+            waiter.withdrawal = () -> request.cancel(false);
+            local(waiter.queue).expect(waiter, part, listed);
         }
         dropSurplus();
         sweepLater();
@@ -106,65 +106,65 @@ final class SessionQueues {
 
     private boolean isCrowded(List<Key> queues) {
         for (Key queue : queues) {
-            LocalQueue line = lines.get(queue);
-            if (line == null || !line.isCrowded()) {
+            LocalQueue local = locals.get(queue);
+            if (local == null || !local.isCrowded()) {
                 return false;
             }
         }
         return true;
     }
 
-    private LocalQueue line(Key queue) {
-        LocalQueue line = lines.remove(queue);
-        if (line == null) {
-            line = new LocalQueue(session, queue);
+    private LocalQueue local(Key queue) {
+        LocalQueue local = locals.remove(queue);
+        if (local == null) {
+            local = new LocalQueue(session, queue);
         }
         // Put in again at the end, so that the order of the map is that of the last use.
-        lines.put(queue, line);
-        return line;
+        locals.put(queue, local);
+        return local;
     }
 
-    void leave(Waiter place) {
-        LocalQueue line = lines.get(place.queue);
-        if (line != null) {
-            line.leave(place);
+    void leave(Waiter waiter) {
+        LocalQueue local = locals.get(waiter.queue);
+        if (local != null) {
+            local.leave(waiter);
         }
     }
 
-    /** Ends all that is held and waited for, because the session is about to be closed. */
+    /** Ends all leases and waits, because the session is about to be closed. */
     void end() {
-        tell(SessionState.CLOSED);
+        notifyQueues(SessionState.CLOSED);
     }
 
     private void sessionIs(SessionState state) {
-        tell(state);
+        notifyQueues(state);
         if (state.isTerminal()) {
-            lines.clear();
+            locals.clear();
         }
     }
 
-    private void tell(SessionState state) {
-        List<LocalQueue> all = List.copyOf(lines.values());
+    private void notifyQueues(SessionState state) {
+        List<LocalQueue> all = List.copyOf(locals.values());
         if (state.isTerminal()) {
-            // A place that hears of the end from one line leaves the others, too, so first end all of them.
-            all.forEach(line -> line.sessionEnds(state));
+            // A waiter that learns of the end from one queue leaves the others, too, so first end all of them.
+            all.forEach(local -> local.sessionEnds(state));
         }
-        all.forEach(line -> line.sessionIs(state));
+        all.forEach(local -> local.sessionIs(state));
     }
 
     private void dropSurplus() {
-        if (lines.size() <= linesBeforeCount) {
-            // Counting takes time in proportion to the lines, and this is part of every acquisition.
+        if (locals.size() <= sizeBeforeCount) {
+            // Counting takes time in proportion to the queues, and this is part of every acquisition.
             return;
         }
-        long idle = lines.values().stream().filter(LocalQueue::isIdle).count();
-        linesBeforeCount = MAX_IDLE + 2 * (lines.size() - (int) idle);
-        var each = lines.values().iterator();
+        long idle = locals.values().stream().filter(LocalQueue::isIdle).count();
+        sizeBeforeCount = MAX_IDLE + 2 * (locals.size() - (int) idle);
+        var each = locals.values().iterator();
         while (idle > MAX_IDLE && each.hasNext()) {
-            LocalQueue line = each.next();
-            if (line.isIdle()) {
+            LocalQueue local = each.next();
+            if (local.isIdle()) {
                 each.remove();
-                line.close();
+                local.close();
                 idle--;
             }
         }
@@ -179,22 +179,22 @@ final class SessionQueues {
             sweeping = true;
         } catch (RejectedExecutionException e) {
             // The session has ended, and its watches with it.
-            lines.clear();
+            locals.clear();
         }
     }
 
-    /** Drops what has been idle since the last sweep at the latest. */
+    /** Drops the queues that have been idle since the last sweep at the latest. */
     private void sweep() {
         sweeping = false;
-        linesBeforeCount = MAX_IDLE;
-        lines.values().removeIf(line -> {
-            boolean drop = line.wasIdleBefore();
+        sizeBeforeCount = MAX_IDLE;
+        locals.values().removeIf(local -> {
+            boolean drop = local.wasIdleBefore();
             if (drop) {
-                line.close();
+                local.close();
             }
             return drop;
         });
-        if (!lines.isEmpty()) {
+        if (!locals.isEmpty()) {
             sweepLater();
         }
     }

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entry beside a queue on which its rule depends, watched by a session for as long as it has places there.
+ * An entry beside a queue on which its rule depends, watched by a session for as long as it has tickets there.
  *
  * <p>If the entry is missing, the session creates it. If several sessions try, one succeeds, and the others see its
  * value. A session that may not watch or create the entry, for lack of rights or at a limit, gets an error. Confined to
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class SettingWatch implements WatchListener {
 
     private final Session session;
-    private final QueueSetting place;
+    private final QueueSetting setting;
     private final Runnable onChange;
     private final Consumer<QuorateException> whenUnknowable;
     private final Subscription watch;
@@ -41,12 +41,12 @@ final class SettingWatch implements WatchListener {
      * @param onChange runs when the setting is known or has changed
      * @param whenUnknowable runs when no setting will be known, because the session has ended or the backend refuses
      */
-    SettingWatch(Session session, QueueSetting place, Runnable onChange, Consumer<QuorateException> whenUnknowable) {
+    SettingWatch(Session session, QueueSetting setting, Runnable onChange, Consumer<QuorateException> whenUnknowable) {
         this.session = session;
-        this.place = place;
+        this.setting = setting;
         this.onChange = onChange;
         this.whenUnknowable = whenUnknowable;
-        this.watch = EventLoopWatches.open(session, place.key(), Watch.Scope.ENTRY, this);
+        this.watch = EventLoopWatches.open(session, setting.key(), Watch.Scope.ENTRY, this);
     }
 
     /** Returns the setting, if it is known. */
@@ -95,7 +95,9 @@ final class SettingWatch implements WatchListener {
         // granted until then.
         Failures.commit(
                         session,
-                        Commit.builder().create(place.key(), place.initial()).build())
+                        Commit.builder()
+                                .create(setting.key(), setting.initial())
+                                .build())
                 .whenComplete((done, refusal) -> {
                     isCreating = false;
                     if (refusal != null) {

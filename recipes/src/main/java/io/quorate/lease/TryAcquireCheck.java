@@ -9,6 +9,7 @@ import io.quorate.spi.QueueEntry;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.TicketName;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -17,10 +18,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Finds out without a write whether a new ticket would have its turn at once in some queues.
+ * Finds out without a write whether a new ticket would be granted at once in some queues.
  *
- * <p>A ticket in the way may share its turn, although its label says that it does not. Only its value shows that, so
- * the look reads it as well.
+ * <p>A blocking ticket may share its grant, although its label says that it does not. Only its value shows that, so the
+ * check reads it as well.
  */
 final class TryAcquireCheck {
 
@@ -34,22 +35,22 @@ final class TryAcquireCheck {
     }
 
     /**
-     * Asks for everything at once. The future completes on the event loop: with those of the tickets in the way that
-     * turned out to share their turn, or with nothing if others are in the way.
+     * Sends all reads at once. The future completes on the event loop: with the blocking tickets that turned out to
+     * share their grant, or empty if others block.
      */
     CompletableFuture<Optional<Set<QueueEntry>>> begin() {
         CompletableFuture<Optional<Entry>> setting = setting();
-        List<CompletableFuture<Boolean>> looks = new ArrayList<>();
+        List<CompletableFuture<Boolean>> checks = new ArrayList<>();
         for (Key queue : spec.queues()) {
-            looks.add(session.list(queue, Listing.Content.KEYS, Read.SYNCED)
+            checks.add(session.list(queue, Listing.Content.KEYS, Read.SYNCED)
                     .thenCombine(
                             setting,
                             (listing, known) -> new QueueState(spec.label(), tickets(listing.keys()), Set.of(), known))
                     .thenCompose(this::isFree));
         }
-        return CompletableFuture.allOf(looks.toArray(CompletableFuture<?>[]::new))
+        return CompletableFuture.allOf(checks.toArray(CompletableFuture<?>[]::new))
                 .thenApply(all ->
-                        looks.stream().allMatch(CompletableFuture::join) ? Optional.of(sharing) : Optional.empty());
+                        checks.stream().allMatch(CompletableFuture::join) ? Optional.of(sharing) : Optional.empty());
     }
 
     private CompletableFuture<Optional<Entry>> setting() {
@@ -63,20 +64,20 @@ final class TryAcquireCheck {
     }
 
     private static Entry unwritten(QueueSetting setting) {
-        return new Entry(setting.key(), setting.initial(), 0, 0, null, java.time.Instant.EPOCH);
+        return new Entry(setting.key(), setting.initial(), 0, 0, null, Instant.EPOCH);
     }
 
-    private CompletableFuture<Boolean> isFree(QueueState standing) {
-        Decision verdict = spec.rule().evaluate(standing);
-        if (verdict instanceof Decision.Blocked behind && behind.blockers().size() == 1) {
-            QueueEntry blocker = behind.blockers().get(0);
-            QueueState shared = new QueueState(spec.label(), standing.ahead(), Set.of(blocker), standing.setting());
+    private CompletableFuture<Boolean> isFree(QueueState queue) {
+        Decision decision = spec.rule().evaluate(queue);
+        if (decision instanceof Decision.Blocked blocked && blocked.blockers().size() == 1) {
+            QueueEntry blocker = blocked.blockers().get(0);
+            QueueState shared = new QueueState(spec.label(), queue.ahead(), Set.of(blocker), queue.setting());
             if (spec.rule().evaluate(shared) instanceof Decision.Granted) {
                 return session.get(blocker.key(), Read.SYNCED).thenApply(found -> shares(blocker, found));
             }
         }
         // A request that can never be granted fails when it queues up.
-        return CompletableFuture.completedFuture(!(verdict instanceof Decision.Blocked));
+        return CompletableFuture.completedFuture(!(decision instanceof Decision.Blocked));
     }
 
     private boolean shares(QueueEntry blocker, Optional<Entry> found) {

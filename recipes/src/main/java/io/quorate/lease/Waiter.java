@@ -8,7 +8,7 @@ import io.quorate.spi.Ticket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A place of this process in a queue, from the request for its ticket until the grant or the end of the wait.
+ * Waits in one queue for this process, from the request for its ticket until the grant or the end of the wait.
  *
  * <p>The {@link LocalQueue} of the queue reports what happens to it. After {@link #hasToWait()}, which may be left out,
  * exactly one of the other reports follows. Confined to the session's event loop.
@@ -18,7 +18,7 @@ abstract class Waiter {
     final Key queue;
     final GrantRule rule;
 
-    /** Takes back the request for the ticket. */
+    /** Cancels the request for the ticket. */
     Runnable withdrawal = () -> {};
 
     @Nullable
@@ -37,10 +37,10 @@ abstract class Waiter {
     /** The ticket exists, and others are ahead. */
     abstract void hasToWait();
 
-    /** Makes the ownership of the ticket, whose turn has come. */
+    /** Makes the ownership of the ticket, which is being granted. */
     abstract Ownership own(Ticket granted);
 
-    /** It is the turn of this place, which is responsible for the release of the ownership. */
+    /** The ticket is granted. The waiter must release the ownership. */
     abstract void granted(Ownership ownership);
 
     /** Another client or an operator deleted the ticket. This client can take another one. */

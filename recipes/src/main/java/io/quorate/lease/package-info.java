@@ -6,6 +6,9 @@
  * holder's token is smaller than its successor's: a {@linkplain io.quorate.lease.Lease#guard() guarded commit} refuses
  * the stale holder for data that is kept in the backend, a {@link io.quorate.lease.FencingGate} does so for resources
  * outside.
+ *
+ * <p>A {@link io.quorate.lease.WaitQueue} grants the leases of all recipes. You need it only to write a recipe of your
+ * own.
  */
 @NullMarked
 package io.quorate.lease;

@@ -21,10 +21,11 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Readers and writers share one queue. A reader waits for the last writer ahead of it, and a writer for everything
  * ahead of it. Neither can starve. An uncontended acquisition is one round trip. A release notifies only the contenders
- * whose turn it brings.
+ * that it unblocks.
  *
- * <p><b>Tokens.</b> Each lease has its own token, which is its place in the queue. The token of a writer is greater
- * than the tokens of all readers and writers before it. The order of the tokens of simultaneous readers has no meaning.
+ * <p><b>Tokens.</b> Each lease has its own token, which follows the order of the queue. The token of a writer is
+ * greater than the tokens of all readers and writers before it. The order of the tokens of simultaneous readers has no
+ * meaning.
  *
  * <p><b>Guards.</b> A commit with the guard of a write lease happens only while that lease is held for writing. A
  * commit with the guard of a read lease happens only while that lease is held, so no writer has changed what was read
@@ -74,20 +75,20 @@ public interface DistributedReadWriteLock extends Contended {
          * Turns this lease into one for reading, by one atomic commit. This lease ends when the call begins. Readers
          * right behind it enter.
          *
-         * <p>The new lease has the same place in the queue and therefore the same token. A new token would be greater
-         * than those of the writers that wait behind it and write later.
+         * <p>The new lease has the same ticket and therefore the same token. A new token would be greater than those of
+         * the writers that wait behind it and write later.
          *
          * @return the lease for reading
          * @throws io.quorate.OwnershipLostException if this lease is lost
-         * @throws InterruptedException if the thread is interrupted while it waits; the lock is then given back
+         * @throws InterruptedException if the thread is interrupted while it waits; the lock is then released
          * @throws TimeoutExceededException if the backend did not answer within the operation timeout of the client;
-         *     the lock is then given back
+         *     the lock is then released
          */
         LockLease downgrade() throws InterruptedException;
 
         /**
          * Turns this lease into one for reading, without blocking. The future completes on the callback executor of the
-         * client; if it fails, or is completed by other means, the lock is given back. See {@link #downgrade()}.
+         * client; if it fails, or is completed by other means, the lock is released. See {@link #downgrade()}.
          */
         CompletableFuture<LockLease> downgradeAsync();
     }

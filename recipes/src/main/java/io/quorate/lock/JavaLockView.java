@@ -14,8 +14,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A distributed lock with the manners of {@code java.util.concurrent}: a local lock decides between the threads of this
- * process and counts re-entries, its outermost holder holds the lease.
+ * Adapts a distributed lock to {@link Lock}. A local lock decides between the threads of this process and counts
+ * re-entries. Its outermost hold owns the lease.
  */
 final class JavaLockView implements Lock {
 
@@ -56,19 +56,19 @@ final class JavaLockView implements Lock {
             return false;
         }
         if (limit <= 0) {
-            // Without time to wait it is still taken if it is free, as this interface has it.
+            // Without time to wait, Lock still requires an attempt.
             return enteredIfAny(this::acquireIfFree);
         }
         long left = limit - (ticker.nanos() - start);
-        return enteredIfAny(() -> left > 0 ? acquireWithin(Duration.ofNanos(left)) : Optional.empty());
+        return enteredIfAny(() -> left > 0 ? lock.tryAcquire(Duration.ofNanos(left)) : Optional.empty());
     }
 
     /**
-     * Gives up one hold.
+     * Releases one hold.
      *
      * @throws IllegalMonitorStateException if the calling thread does not hold it
      * @throws io.quorate.OwnershipLostException if this was the outermost hold and the lease was lost in the meantime;
-     *     the hold is given up all the same
+     *     the hold is still released
      */
     @Override
     public void unlock() {
@@ -99,7 +99,7 @@ final class JavaLockView implements Lock {
         return lock + " as a java.util.concurrent lock";
     }
 
-    /** An answer that does not come in time is no lock. */
+    /** Returns empty also if the backend does not answer in time. */
     private Optional<LockLease> acquireIfFree() throws InterruptedException {
         try {
             return lock.tryAcquire();
@@ -108,17 +108,9 @@ final class JavaLockView implements Lock {
         }
     }
 
-    private Optional<LockLease> acquireWithin(Duration limit) throws InterruptedException {
-        try {
-            return Optional.of(lock.acquire(limit));
-        } catch (TimeoutExceededException e) {
-            return Optional.empty();
-        }
-    }
-
     /**
-     * Acquires again if the thread is interrupted meanwhile. The interrupt is left to the caller, as {@link Lock} has
-     * it.
+     * Acquires again if the thread is interrupted meanwhile. The interrupt is left to the caller, as {@link Lock}
+     * requires.
      */
     private static <T> T uninterruptibly(Acquiring<T, InterruptedException> acquiring) {
         boolean interrupted = Thread.interrupted();
@@ -137,7 +129,7 @@ final class JavaLockView implements Lock {
         }
     }
 
-    /** Takes the lease for the outermost hold; the local lock is held, and is given up if there is no lease. */
+    /** Takes the lease for the outermost hold; the local lock is held, and is released if there is no lease. */
     private <E extends Exception> boolean enteredIfAny(Acquiring<Optional<LockLease>, E> acquiring) throws E {
         boolean entered = false;
         try {

@@ -28,7 +28,7 @@ final class Reservation {
     private final long startNanos;
 
     /**
-     * Creates it for a lease.
+     * Creates the reservation of a lease.
      *
      * @param start when the backend created the ticket of the lease
      * @param startNanos the same moment, or a later one, on the ticker

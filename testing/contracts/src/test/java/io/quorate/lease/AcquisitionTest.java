@@ -26,7 +26,7 @@ final class AcquisitionTest {
     private final ScriptedSession session = new ScriptedSession();
 
     @Test
-    void attemptThatIsCancelledWhileItQueuesUpTakesItsTicketBack() {
+    void attemptThatIsCancelledWhileItQueuesUpCancelsItsTicket() {
         List<CompletableFuture<?>> result = new ArrayList<>();
         Acquisition<String> acquisition = acquisition(false, Runnable::run);
         // The user's thread cancels while the event loop is between asking for the ticket and remembering that it did.
@@ -41,9 +41,9 @@ final class AcquisitionTest {
                 .satisfies(ticket -> assertThat(ticket).isCancelled());
     }
 
-    /** The turn comes after the attempt has decided to give up, and before the caller knows. */
+    /** The grant comes after the attempt has decided to give up, and before the caller knows. */
     @Test
-    void grantIsGivenBackIfTheTryWasInVain() {
+    void grantIsReleasedIfTheTryHasGivenUp() {
         List<Runnable> callbacks = new ArrayList<>();
         CompletableFuture<String> result = acquisition(true, callbacks::add).begin();
         session.listed(0, QUEUE);
@@ -61,7 +61,7 @@ final class AcquisitionTest {
 
     /** The executor is busy with something else, perhaps for ever. */
     @Test
-    void grantThatWaitsForTheExecutorIsGivenBackWhenItsCallerGivesUp() {
+    void grantThatWaitsForTheExecutorIsReleasedWhenItsCallerGivesUp() {
         CompletableFuture<String> result = acquisition(false, neverRun -> {}).begin();
         session.ticket(0, QUEUE, 1);
         assertThat(session.dequeued).isEmpty();

@@ -28,7 +28,7 @@ final class EnqueueTest {
     }
 
     @Test
-    void ticketThatArrivesDuringTheCancellationIsGivenBack() {
+    void ticketThatArrivesDuringTheCancellationIsReleased() {
         Ticket arriving = new Ticket(QUEUE, ScriptedSession.place(QUEUE, 1), 1, ScriptedSession.ID, List.of());
         CompletableFuture<List<Ticket>> request = new CompletableFuture<>() {
             @Override

@@ -122,9 +122,9 @@ final class GivenUpTest {
         assertThat(session.enqueued).isEmpty();
     }
 
-    /** Each attempt finds another writer that shares its turn, which has left when the attempt has its own ticket. */
+    /** Each attempt finds another writer that shares its grant, which has left when the attempt has its own ticket. */
     @Test
-    void ticketsThatWereSeenToShareTheirTurnAreForgotten() {
+    void ticketsThatWereSeenToShareTheirGrantAreForgotten() {
         GrantRule reader = queue -> queue.sharing().containsAll(queue.ahead())
                 ? Decision.granted()
                 : Decision.blockedBy(queue.ahead().subList(0, 1));

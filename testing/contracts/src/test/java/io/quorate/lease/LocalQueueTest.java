@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** When a turn becomes a grant, and who is watched meanwhile, one interleaving at a time. */
+/** Tests when a ticket is granted and which tickets are watched meanwhile, one interleaving at a time. */
 final class LocalQueueTest {
 
     private static final Key QUEUE = Key.of("/locks/orders");
@@ -31,7 +31,7 @@ final class LocalQueueTest {
     private static final GrantRule ALL = queue ->
             queue.ahead().isEmpty() ? GrantRule.Decision.granted() : GrantRule.Decision.blockedBy(queue.ahead());
 
-    /** Has its turn as soon as there are setting. */
+    /** Grants as soon as the setting is known. */
     private static final GrantRule BY_SETTING = queue ->
             queue.setting().isPresent() ? GrantRule.Decision.granted() : GrantRule.Decision.blockedBy(List.of());
 
@@ -47,7 +47,7 @@ final class LocalQueueTest {
 
     private final class Recorder extends Waiter {
 
-        final List<String> told = new ArrayList<>();
+        final List<String> events = new ArrayList<>();
 
         Recorder(Key queue, GrantRule rule) {
             super(queue, rule);
@@ -55,7 +55,7 @@ final class LocalQueueTest {
 
         @Override
         void hasToWait() {
-            told.add("waits");
+            events.add("waits");
         }
 
         @Override
@@ -68,17 +68,17 @@ final class LocalQueueTest {
 
         @Override
         void granted(Ownership ownership) {
-            told.add("granted");
+            events.add("granted");
         }
 
         @Override
         void removed() {
-            told.add("removed");
+            events.add("removed");
         }
 
         @Override
         void failed(QuorateException cause) {
-            told.add("failed");
+            events.add("failed");
         }
     }
 
@@ -87,7 +87,7 @@ final class LocalQueueTest {
         Recorder own = waitsBehindAnother();
         session.gone(QUEUE, 0);
 
-        assertThat(own.told).containsExactly("waits", "granted");
+        assertThat(own.events).containsExactly("waits", "granted");
         assertThat(session.listings).isEmpty();
         assertThat(session.reads).isEmpty();
     }
@@ -105,7 +105,7 @@ final class LocalQueueTest {
         session.gone(QUEUE, 2);
 
         assertThat(given).isCompleted();
-        assertThat(again.told).containsExactly("waits", "granted");
+        assertThat(again.events).containsExactly("waits", "granted");
     }
 
     @Test
@@ -121,7 +121,7 @@ final class LocalQueueTest {
         session.listed(0, QUEUE, 2);
 
         assertThat(given).isCompleted();
-        assertThat(second.told).containsExactly("waits", "granted");
+        assertThat(second.events).containsExactly("waits", "granted");
     }
 
     @Test
@@ -129,16 +129,16 @@ final class LocalQueueTest {
         Recorder own = join(QUEUE);
         session.ticket(0, QUEUE, 0);
 
-        assertThat(own.told).containsExactly("granted");
-        assertThat(session.watched).as("it may be given back in a moment").isEmpty();
+        assertThat(own.events).containsExactly("granted");
+        assertThat(session.watched).as("it may be released in a moment").isEmpty();
         session.runTimers();
         assertThat(session.isWatched(QUEUE, 0))
-                .as("the watch is asked for, and has not told anything yet")
+                .as("the watch is asked for, and has not reported anything yet")
                 .isTrue();
     }
 
     @Test
-    void ticketThatIsGivenBackAtOnceIsNeverWatched() {
+    void ticketThatIsReleasedAtOnceIsNeverWatched() {
         Recorder own = join(QUEUE);
         session.ticket(0, QUEUE, 0);
 
@@ -146,7 +146,7 @@ final class LocalQueueTest {
         session.answerDequeues();
         session.runTimers();
 
-        assertThat(own.told).containsExactly("granted");
+        assertThat(own.events).containsExactly("granted");
         assertThat(given).isCompleted();
         assertThat(session.watched).isEmpty();
         assertThat(live.sizeOf(QUEUE)).isZero();
@@ -191,9 +191,9 @@ final class LocalQueueTest {
         Recorder own = join(QUEUE);
         session.ticket(0, QUEUE, 1, 0);
 
-        assertThat(own.told).containsExactly("waits");
+        assertThat(own.events).containsExactly("waits");
         assertThat(session.watched.keySet())
-                .as("a ticket that was deleted is told to be so before its turn comes")
+                .as("a ticket that was deleted is reported before its grant")
                 .containsExactly(
                         ScriptedSession.place(QUEUE, 1).key(),
                         ScriptedSession.place(QUEUE, 0).key());
@@ -206,9 +206,9 @@ final class LocalQueueTest {
         session.becomes(SessionState.CONNECTED);
         session.ticket(0, QUEUE, 1);
 
-        assertThat(own.told).as("who was ahead may have left after it").isEmpty();
+        assertThat(own.events).as("the tickets ahead may have left after it").isEmpty();
         session.seen(QUEUE, 1, true);
-        assertThat(own.told).containsExactly("granted");
+        assertThat(own.events).containsExactly("granted");
     }
 
     @Test
@@ -219,11 +219,11 @@ final class LocalQueueTest {
         session.ticket(0, QUEUE, 1);
         session.absent(QUEUE, 1);
 
-        assertThat(own.told).containsExactly("removed");
+        assertThat(own.events).containsExactly("removed");
     }
 
     @Test
-    void nextOfTheSameSessionHasItsTurnWhenTheRemovalIsConfirmed() {
+    void nextOfTheSameSessionIsGrantedWhenTheRemovalIsConfirmed() {
         join(QUEUE);
         session.ticket(0, QUEUE, 0);
         Recorder next = join(QUEUE);
@@ -231,11 +231,11 @@ final class LocalQueueTest {
         session.seen(QUEUE, 1, true);
 
         CompletableFuture<Void> given = owned.get(0).closeAsync();
-        assertThat(next.told).as("the ticket may be there still").containsExactly("waits");
+        assertThat(next.events).as("the ticket may be there still").containsExactly("waits");
         session.answerDequeues();
 
         assertThat(given).isCompleted();
-        assertThat(next.told).containsExactly("waits", "granted");
+        assertThat(next.events).containsExactly("waits", "granted");
     }
 
     @Test
@@ -247,14 +247,14 @@ final class LocalQueueTest {
 
         session.seen(QUEUE, 2, true);
         session.gone(QUEUE, 2);
-        assertThat(own.told).as("others may be ahead still").containsExactly("waits");
+        assertThat(own.events).as("others may be ahead still").containsExactly("waits");
         session.listed(0, QUEUE, 1, 3);
 
         assertThat(session.isWatched(QUEUE, 1)).isTrue();
         session.seen(QUEUE, 1, true);
         session.gone(QUEUE, 1);
-        assertThat(own.told)
-                .as("the reading has shown that nobody else is ahead")
+        assertThat(own.events)
+                .as("the reading has shown that no other ticket is ahead")
                 .containsExactly("waits", "granted");
         assertThat(session.listings).hasSize(1);
     }
@@ -267,7 +267,7 @@ final class LocalQueueTest {
         session.gone(QUEUE, 1);
         session.listed(0, QUEUE, 2);
 
-        assertThat(own.told).containsExactly("waits", "granted");
+        assertThat(own.events).containsExactly("waits", "granted");
         assertThat(session.isWatched(QUEUE, 2)).isFalse();
     }
 
@@ -276,7 +276,7 @@ final class LocalQueueTest {
         Recorder own = joinsBehindTwoOthers();
         session.gone(QUEUE, 1, 2);
 
-        assertThat(own.told).containsExactly("waits", "granted");
+        assertThat(own.events).containsExactly("waits", "granted");
         assertThat(session.listings).isEmpty();
     }
 
@@ -284,11 +284,11 @@ final class LocalQueueTest {
     void queueIsReadIfTheBackendSaysThatAnotherTicketIsTheFirst() {
         Recorder own = joinsBehindTwoOthers();
         session.gone(QUEUE, 1, 0);
-        assertThat(own.told).containsExactly("waits");
+        assertThat(own.events).containsExactly("waits");
         session.listed(0, QUEUE, 0, 2);
 
         assertThat(session.isWatched(QUEUE, 0)).isTrue();
-        assertThat(own.told).containsExactly("waits");
+        assertThat(own.events).containsExactly("waits");
     }
 
     @Test
@@ -298,18 +298,18 @@ final class LocalQueueTest {
         session.ticket(1, QUEUE, 3, 0, 1, 2);
         session.gone(QUEUE, 1, 3);
 
-        assertThat(deleted.told).containsExactly("waits", "removed");
-        assertThat(next.told).containsExactly("waits", "granted");
+        assertThat(deleted.events).containsExactly("waits", "removed");
+        assertThat(next.events).containsExactly("waits", "granted");
     }
 
     @Test
     void firstTicketThatTheSessionDoesNotKnowGrantsNothing() {
         Recorder own = joinsBehindTwoOthers();
         session.gone(QUEUE, 1, 3);
-        assertThat(own.told).containsExactly("waits");
+        assertThat(own.events).containsExactly("waits");
         session.listed(0, QUEUE, 3);
 
-        assertThat(own.told).containsExactly("waits", "removed");
+        assertThat(own.events).containsExactly("waits", "removed");
     }
 
     @Test
@@ -319,7 +319,7 @@ final class LocalQueueTest {
         assertThat(session.isWatched(QUEUE, 2)).isTrue();
 
         session.gone(QUEUE, 2);
-        assertThat(own.told).containsExactly("waits", "removed");
+        assertThat(own.events).containsExactly("waits", "removed");
     }
 
     @Test
@@ -328,7 +328,7 @@ final class LocalQueueTest {
         session.gone(QUEUE, 1);
         session.listed(0, QUEUE, 0);
 
-        assertThat(own.told)
+        assertThat(own.events)
                 .as("an operator has deleted it unseen, and 0 as well was there still")
                 .containsExactly("waits", "removed");
     }
@@ -340,13 +340,13 @@ final class LocalQueueTest {
         Recorder next = join(QUEUE);
         session.ticket(1, QUEUE, 2, 0, 1);
         session.gone(QUEUE, 0);
-        assertThat(own.told).as("it was watched before 0 was").containsExactly("waits", "granted");
+        assertThat(own.events).as("it was watched before 0 was").containsExactly("waits", "granted");
 
         CompletableFuture<Void> unused = owned.get(0).closeAsync();
         session.answerDequeues();
-        assertThat(next.told).as("nothing has told that it is there").containsExactly("waits");
+        assertThat(next.events).as("nothing has shown that it is there").containsExactly("waits");
         session.seen(QUEUE, 2, true);
-        assertThat(next.told).containsExactly("waits", "granted");
+        assertThat(next.events).containsExactly("waits", "granted");
     }
 
     @Test
@@ -364,7 +364,7 @@ final class LocalQueueTest {
 
         session.absent(QUEUE, 0);
 
-        assertThat(own.told).containsExactly("waits", "granted");
+        assertThat(own.events).containsExactly("waits", "granted");
     }
 
     @Test
@@ -374,13 +374,13 @@ final class LocalQueueTest {
         Recorder second = join(QUEUE);
         session.ticket(1, QUEUE, 4, 2, 3);
         session.listed(0, QUEUE, 2);
-        assertThat(first.told).containsExactly("waits", "granted");
+        assertThat(first.events).containsExactly("waits", "granted");
         session.runTimers();
 
         session.gone(QUEUE, 2);
 
         assertThat(session.isWatched(QUEUE, 3) || session.listings.size() == 2).isTrue();
-        assertThat(second.told)
+        assertThat(second.events)
                 .as("3 is ahead, though the reading did not show it")
                 .containsExactly("waits");
     }
@@ -390,41 +390,41 @@ final class LocalQueueTest {
         Recorder before = join(QUEUE);
         session.ticketAt(12, 0, QUEUE, Integer.MIN_VALUE + 2, Integer.MIN_VALUE + 1);
         session.gone(QUEUE, Integer.MIN_VALUE + 2);
-        assertThat(before.told).as("the whole queue was deleted").containsExactly("waits", "removed");
+        assertThat(before.events).as("the whole queue was deleted").containsExactly("waits", "removed");
 
         Recorder after = join(QUEUE);
         session.ticketAt(14, 1, QUEUE, 1, 0);
 
-        assertThat(after.told)
+        assertThat(after.events)
                 .as("0 is ahead, whatever the left-over of the deleted queue is")
                 .containsExactly("waits");
         session.gone(QUEUE, 0);
-        assertThat(after.told).containsExactly("waits", "granted");
+        assertThat(after.events).containsExactly("waits", "granted");
     }
 
     @Test
-    void listOfANewTicketTellsThatAnOlderOneOfTheSessionWasDeleted() {
+    void listOfANewTicketShowsThatAnOlderOneOfTheSessionWasDeleted() {
         Recorder before = join(QUEUE);
         session.ticketAt(10, 0, QUEUE, 5, 4);
         Recorder after = join(QUEUE);
         session.ticketAt(20, 1, QUEUE, 1, 0);
 
-        assertThat(before.told).containsExactly("waits", "removed");
+        assertThat(before.events).containsExactly("waits", "removed");
         assertThat(session.isWatched(QUEUE, 5)).isFalse();
         session.gone(QUEUE, 0);
-        assertThat(after.told).containsExactly("waits", "granted");
+        assertThat(after.events).containsExactly("waits", "granted");
     }
 
     @Test
     void holderHearsOfTheDeletionOfItsTicketByTheListOfANewerOne() {
         Recorder before = join(QUEUE);
         session.ticketAt(10, 0, QUEUE, 5);
-        assertThat(before.told).containsExactly("granted");
+        assertThat(before.events).containsExactly("granted");
         Recorder after = join(QUEUE);
         session.ticketAt(20, 1, QUEUE, 0);
 
         assertThat(owned.get(0).isHeld()).isFalse();
-        assertThat(after.told).containsExactly("granted");
+        assertThat(after.events).containsExactly("granted");
     }
 
     @Test
@@ -434,12 +434,12 @@ final class LocalQueueTest {
         session.ticketAt(20, 1, QUEUE, 2, 0);
         session.ticketAt(10, 0, QUEUE, 7);
 
-        assertThat(older.told).as("it is not in the newer list").containsExactly("removed");
-        assertThat(newer.told).containsExactly("waits");
+        assertThat(older.events).as("it is not in the newer list").containsExactly("removed");
+        assertThat(newer.events).containsExactly("waits");
     }
 
     @Test
-    void olderTicketThatArrivesLateHasItsTurnFirst() {
+    void olderTicketThatArrivesLateIsGrantedFirst() {
         Recorder older = join(QUEUE);
         Recorder newer = join(QUEUE);
         session.ticketAt(20, 1, QUEUE, 2, 0, 1);
@@ -447,8 +447,8 @@ final class LocalQueueTest {
 
         session.gone(QUEUE, 0);
 
-        assertThat(older.told).containsExactly("waits", "granted");
-        assertThat(newer.told).containsExactly("waits");
+        assertThat(older.events).containsExactly("waits", "granted");
+        assertThat(newer.events).containsExactly("waits");
     }
 
     @Test
@@ -460,8 +460,8 @@ final class LocalQueueTest {
 
         session.tellOfAll(QUEUE, true, List.of(new WatchBatch.Change.Joined(ScriptedSession.place(QUEUE, 9))));
 
-        assertThat(first.told).containsExactly("waits", "granted");
-        assertThat(second.told)
+        assertThat(first.events).containsExactly("waits", "granted");
+        assertThat(second.events)
                 .as("10 is ahead, though the batch did not show it")
                 .containsExactly("waits");
         session.listed(0, QUEUE, 9, 10, 11);
@@ -487,8 +487,8 @@ final class LocalQueueTest {
                         .<WatchBatch.Change>mapToObj(
                                 each -> new WatchBatch.Change.Left(ScriptedSession.place(QUEUE, each)))
                         .toList());
-        assertThat(first.told).containsExactly("waits", "granted");
-        assertThat(second.told).containsExactly("waits");
+        assertThat(first.events).containsExactly("waits", "granted");
+        assertThat(second.events).containsExactly("waits");
     }
 
     @Test
@@ -506,7 +506,7 @@ final class LocalQueueTest {
     @Test
     void ticketWithoutAListWaitsForAStrangerBetweenOwnTickets() {
         Recorder last = joinsACrowd(8, 10);
-        assertThat(last.told).as("others of the session are ahead").containsExactly("waits");
+        assertThat(last.events).as("others of the session are ahead").containsExactly("waits");
 
         for (int i = 1; i <= 8; i++) {
             handOver(i);
@@ -514,10 +514,10 @@ final class LocalQueueTest {
         assertThat(session.listings).as("the queue is read once").hasSize(1);
         session.listed(0, QUEUE, 9, 10);
 
-        assertThat(last.told).as("9 is another client's").containsExactly("waits");
+        assertThat(last.events).as("9 is another client's").containsExactly("waits");
         session.gone(QUEUE, 9);
         session.seen(QUEUE, 10, true);
-        assertThat(last.told).containsExactly("waits", "granted");
+        assertThat(last.events).containsExactly("waits", "granted");
     }
 
     @Test
@@ -529,12 +529,12 @@ final class LocalQueueTest {
 
         session.listed(0, QUEUE);
 
-        assertThat(last.told).containsExactly("waits", "removed");
+        assertThat(last.events).containsExactly("waits", "removed");
     }
 
     /** If an operator has removed all tickets, the newest one may have left before those for which it waited. */
     @Test
-    void ticketThatArrivesDuringAReadingIsLookedAtOnceMore() {
+    void ticketThatArrivesDuringAReadingIsCheckedAgain() {
         Recorder older = join(QUEUE);
         Recorder newer = join(QUEUE);
         session.ticket(0, QUEUE, 5, 3, 4);
@@ -544,10 +544,10 @@ final class LocalQueueTest {
 
         session.listed(0, QUEUE);
 
-        assertThat(older.told).containsExactly("waits", "removed");
-        assertThat(newer.told).containsExactly("waits");
+        assertThat(older.events).containsExactly("waits", "removed");
+        assertThat(newer.events).containsExactly("waits");
         session.absent(QUEUE, 6);
-        assertThat(newer.told).containsExactly("waits", "removed");
+        assertThat(newer.events).containsExactly("waits", "removed");
     }
 
     @Test
@@ -582,7 +582,7 @@ final class LocalQueueTest {
             handOver(i);
         }
 
-        assertThat(later).allSatisfy(each -> assertThat(each.told).contains("granted"));
+        assertThat(later).allSatisfy(each -> assertThat(each.events).contains("granted"));
         assertThat(session.listings).hasSize(1);
     }
 
@@ -614,12 +614,12 @@ final class LocalQueueTest {
 
         session.silently(SessionState.SUSPENDED);
         session.gone(QUEUE, 0);
-        assertThat(own.told).containsExactly("waits");
+        assertThat(own.events).containsExactly("waits");
 
         session.becomes(SessionState.SUSPENDED);
         session.becomes(SessionState.CONNECTED);
         session.seen(QUEUE, 1, false);
-        assertThat(own.told).containsExactly("waits", "granted");
+        assertThat(own.events).containsExactly("waits", "granted");
     }
 
     @Test
@@ -633,12 +633,12 @@ final class LocalQueueTest {
         session.becomes(SessionState.CONNECTED);
         session.proven = true;
         session.reads.get(0).complete(Optional.empty());
-        assertThat(own.told)
+        assertThat(own.events)
                 .as("an operator may have deleted the ticket meanwhile")
                 .containsExactly("waits");
 
         session.gone(QUEUE, 1);
-        assertThat(own.told).containsExactly("waits", "removed");
+        assertThat(own.events).containsExactly("waits", "removed");
     }
 
     @Test
@@ -646,16 +646,16 @@ final class LocalQueueTest {
         session.proven = false;
         Recorder own = join(QUEUE);
         session.ticket(0, QUEUE, 0);
-        assertThat(own.told).isEmpty();
+        assertThat(own.events).isEmpty();
         assertThat(session.reads).as("one read asks for a proof").hasSize(1);
 
         session.reads.get(0).complete(Optional.empty());
-        assertThat(own.told).as("it came too late to prove anything").isEmpty();
+        assertThat(own.events).as("it came too late to prove anything").isEmpty();
         assertThat(session.reads).as("another read asks").hasSize(2);
 
         session.proven = true;
         session.reads.get(1).complete(Optional.empty());
-        assertThat(own.told).containsExactly("granted");
+        assertThat(own.events).containsExactly("granted");
     }
 
     @Test
@@ -671,7 +671,7 @@ final class LocalQueueTest {
 
         session.proven = true;
         session.reads.get(1).complete(Optional.empty());
-        assertThat(own.told).containsExactly("granted");
+        assertThat(own.events).containsExactly("granted");
     }
 
     @Test
@@ -685,7 +685,7 @@ final class LocalQueueTest {
         session.runTimers();
         session.listed(1, QUEUE, 2);
 
-        assertThat(own.told).containsExactly("waits", "granted");
+        assertThat(own.events).containsExactly("waits", "granted");
     }
 
     @Test
@@ -699,7 +699,7 @@ final class LocalQueueTest {
         session.runTimers();
 
         assertThat(session.listings).hasSize(1);
-        assertThat(own.told).containsExactly("waits", "failed");
+        assertThat(own.events).containsExactly("waits", "failed");
     }
 
     @Test
@@ -718,7 +718,7 @@ final class LocalQueueTest {
         session.runTimers();
 
         assertThat(session.commits).hasSize(2);
-        assertThat(own.told).containsExactly("granted");
+        assertThat(own.events).containsExactly("granted");
     }
 
     @Test
@@ -731,8 +731,8 @@ final class LocalQueueTest {
         session.watchEnds(SETTING.key(), new AccessDeniedException("the setting are not for you", null));
         session.ticket(1, QUEUE, 1, 0);
 
-        assertThat(first.told).endsWith("failed");
-        assertThat(second.told).containsExactly("failed");
+        assertThat(first.events).endsWith("failed");
+        assertThat(second.events).containsExactly("failed");
         assertThat(session.dequeued)
                 .contains(
                         ScriptedSession.place(QUEUE, 0).key(),
@@ -746,8 +746,8 @@ final class LocalQueueTest {
 
         session.absent(QUEUE, 1);
 
-        assertThat(own.told).containsExactly("waits", "removed");
-        assertThat(session.watched).as("nobody is there").isEmpty();
+        assertThat(own.events).containsExactly("waits", "removed");
+        assertThat(session.watched).as("the queue is empty").isEmpty();
     }
 
     @Test
@@ -759,9 +759,9 @@ final class LocalQueueTest {
         session.gone(QUEUE, 0);
         session.ticket(1, QUEUE, 2);
 
-        assertThat(own.told).containsExactly("waits", "failed");
+        assertThat(own.events).containsExactly("waits", "failed");
         session.becomes(SessionState.CLOSED);
-        assertThat(late.told).doesNotContain("granted").contains("failed");
+        assertThat(late.events).doesNotContain("granted").contains("failed");
     }
 
     @Test
@@ -771,21 +771,21 @@ final class LocalQueueTest {
         assertThat(session.isWatched(QUEUE, 1)).as("a ticket waits").isTrue();
 
         session.gone(QUEUE, 0);
-        assertThat(own.told).containsExactly("waits", "granted");
+        assertThat(own.events).containsExactly("waits", "granted");
         sweepTwice();
         assertThat(session.isWatched(QUEUE, 1)).as("a lease is held").isTrue();
 
         session.gone(QUEUE, 1);
-        assertThat(session.watched).as("nobody is there").isEmpty();
+        assertThat(session.watched).as("the queue is empty").isEmpty();
     }
 
     @Test
-    void watchesOfAPlaceThatIsLeftEnd() {
-        Recorder place = join(QUEUE);
+    void watchesEndWhenTheirWaiterLeaves() {
+        Recorder waiter = join(QUEUE);
         session.ticket(0, QUEUE, 1, 0);
         assertThat(session.watched).hasSize(2);
 
-        live.leave(place);
+        live.leave(waiter);
 
         assertThat(session.watched).isEmpty();
         assertThat(session.dequeued).hasSize(1);
@@ -802,7 +802,7 @@ final class LocalQueueTest {
         session.ticket(0, QUEUE, 1, 0);
         session.seen(QUEUE, 1, true);
         session.seen(QUEUE, 0, true);
-        assertThat(own.told).containsExactly("waits");
+        assertThat(own.events).containsExactly("waits");
         return own;
     }
 
@@ -811,9 +811,9 @@ final class LocalQueueTest {
     }
 
     private Recorder join(Key queue, GrantRule rule) {
-        Recorder place = new Recorder(queue, rule);
-        live.join(List.of(place), "x", Bytes.EMPTY);
-        return place;
+        Recorder waiter = new Recorder(queue, rule);
+        live.join(List.of(waiter), "x", Bytes.EMPTY);
+        return waiter;
     }
 
     private static List<WatchBatch.Change> joined(IntStream sequences) {

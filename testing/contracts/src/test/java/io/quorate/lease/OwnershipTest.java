@@ -52,7 +52,10 @@ final class OwnershipTest {
         assertThat(timers).isZero();
     }
 
-    /** The listeners of a session run a little later than its state changes, and nobody must be fooled in between. */
+    /**
+     * The listeners of a session run a little later than its state changes, and the lease must not seem held in
+     * between.
+     */
     @Test
     void failFastOwnershipEndsWithTheStateOfTheSession() {
         ScriptedSession session = new ScriptedSession();

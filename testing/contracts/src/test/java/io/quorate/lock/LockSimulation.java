@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The invariants are checked after every event: those who hold the lock at one true instant are allowed to together,
  * and a new token is greater than those before. A holder whose ticket or live session an operator ended is left out
  * until it hears of that: no library can keep what an operator gives away. In the end all faults are over, and then
- * everybody must have a turn, and closing all must leave nothing.
+ * every user must be granted, and closing all must leave nothing.
  */
 final class LockSimulation {
 
@@ -62,7 +62,7 @@ final class LockSimulation {
     private long highestToken;
     private boolean faultsAreOver;
     private boolean isOver;
-    private int turns;
+    private int grants;
 
     /** A user who repeatedly asks for the lock, and holds it for a while or gives up. */
     private final class User {
@@ -74,7 +74,7 @@ final class LockSimulation {
         private final int weight;
 
         private @Nullable LockLease lease;
-        private int ownTurns;
+        private int ownGrants;
 
         User(Acquirable<? extends LockLease> lock, int weight) {
             this.lock = lock;
@@ -100,8 +100,8 @@ final class LockSimulation {
 
         private void hold(LockLease granted) {
             lease = granted;
-            ownTurns++;
-            turns++;
+            ownGrants++;
+            grants++;
             queue = granted.guard().key().parent().orElseThrow();
             granted.onLost(cause -> over(granted));
             world.after(simulation.randomTime(random.nextInt(5) == 0 ? 6_000 : 400), () -> {
@@ -126,7 +126,7 @@ final class LockSimulation {
         this.random = simulation.random();
     }
 
-    /** Runs the world and returns how often somebody had a turn. */
+    /** Runs the world and returns the number of grants. */
     int run() {
         for (int i = 0; i < CLIENTS; i++) {
             Quorate client = simulation.open("user-" + i);
@@ -140,13 +140,13 @@ final class LockSimulation {
         simulation.watch(this::check, () -> world.ticker().nanos() >= end, FAULTS_LAST.multipliedBy(2));
         faultsAreOver = true;
         simulation.heal();
-        users.forEach(user -> user.ownTurns = 0);
-        simulation.watch(this::check, this::everybodyHadATurn, Duration.ofMinutes(3));
-        assertThat(everybodyHadATurn())
-                .as("everybody has a turn once all faults are over; trace %s", simulation.tail())
+        users.forEach(user -> user.ownGrants = 0);
+        simulation.watch(this::check, this::everyUserWasGranted, Duration.ofMinutes(3));
+        assertThat(everyUserWasGranted())
+                .as("every user is granted once all faults are over; trace %s", simulation.tail())
                 .isTrue();
         closeAll();
-        return turns;
+        return grants;
     }
 
     private User newUser(Quorate client) {
@@ -171,8 +171,8 @@ final class LockSimulation {
         };
     }
 
-    private boolean everybodyHadATurn() {
-        return users.stream().allMatch(user -> user.ownTurns > 0);
+    private boolean everyUserWasGranted() {
+        return users.stream().allMatch(user -> user.ownGrants > 0);
     }
 
     private void closeAll() {

@@ -8,8 +8,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Those who hold a lock at one instant are allowed to together, whatever happens to them and to the queue, and
- * everybody has a turn at last.
+ * Those who hold a lock at one instant are allowed to together, whatever happens to them and to the queue, and every
+ * user is granted in the end.
  */
 final class LockSimulationTest {
 
@@ -27,10 +27,10 @@ final class LockSimulationTest {
 
     @Test
     void worldsAreLively() {
-        int turns = LongStream.rangeClosed(1, 9)
+        int grants = LongStream.rangeClosed(1, 9)
                 .mapToInt(seed -> new LockSimulation(seed).run())
                 .sum();
 
-        assertThat(turns).isGreaterThan(300);
+        assertThat(grants).isGreaterThan(300);
     }
 }

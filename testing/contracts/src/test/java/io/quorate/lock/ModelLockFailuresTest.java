@@ -87,16 +87,16 @@ final class ModelLockFailuresTest {
     }
 
     @Test
-    void grantThatTheExecutorRejectsIsGivenBack() {
-        assertGivenBackAndFailed(() -> new RejectedExecutionException("the user's executor is full"));
+    void grantThatTheExecutorRejectsIsReleased() {
+        assertReleasedAndFailed(() -> new RejectedExecutionException("the user's executor is full"));
     }
 
     @Test
-    void grantOnWhichTheExecutorThrowsIsGivenBack() {
-        assertGivenBackAndFailed(() -> new IllegalStateException("a user's executor fails"));
+    void grantOnWhichTheExecutorThrowsIsReleased() {
+        assertReleasedAndFailed(() -> new IllegalStateException("a user's executor fails"));
     }
 
-    private void assertGivenBackAndFailed(Supplier<RuntimeException> thrown) {
+    private void assertReleasedAndFailed(Supplier<RuntimeException> thrown) {
         Quorate a = open("a", this::callbacks);
         failure = thrown;
 
@@ -111,7 +111,7 @@ final class ModelLockFailuresTest {
     }
 
     @Test
-    void grantThatWasCancelledOnItsWayToTheUserIsGivenBack() {
+    void grantThatWasCancelledOnItsWayToTheUserIsReleased() {
         List<Runnable> later = new ArrayList<>();
         Quorate a = open("a", later::add);
         CompletableFuture<LockLease> cancelled = a.lock(NAME).acquireAsync();

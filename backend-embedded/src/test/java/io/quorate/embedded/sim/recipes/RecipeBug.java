@@ -13,7 +13,7 @@ enum RecipeBug {
     DEADLINE_FROM_RECEIVE_TIME(
             Source.SESSION_CORE, "renewal.confirmed(now)", "renewal.confirmed(frontEnd.ticker.nanos() + 60_000_000L)"),
     /** The ticket of a lost lease stays. */
-    PERMIT_LEAKS(Source.OWNERSHIP, "giveBack(); onEnd", "onEnd"),
+    PERMIT_LEAKS(Source.OWNERSHIP, "removeTicket(); onEnd", "onEnd"),
     /** A release also removes the ticket of the last contender. */
     RELEASE_DELETES_A_SUCCESSOR(
             Source.OWNERSHIP,
@@ -25,8 +25,8 @@ enum RecipeBug {
     /** A release completes before the ticket is gone. */
     RELEASE_IS_OVER_TOO_EARLY(
             Source.OWNERSHIP,
-            "session.closeAsync().whenComplete((closed, unclean) -> given.complete(null));",
-            "given.complete(null);"),
+            "session.closeAsync().whenComplete((closed, unclean) -> removal.complete(null));",
+            "removal.complete(null);"),
 
     // ---- waiting
 
@@ -35,8 +35,8 @@ enum RecipeBug {
     /** The list of older tickets lacks one. */
     CHILDREN_ARE_STALE(
             Source.TRACKER,
-            "line = new LinkedHashSet<>(ticket.ahead());",
-            "line = new LinkedHashSet<>(ticket.ahead().subList(0, Math.max(0, ticket.ahead().size() - 1)));"),
+            "order = new LinkedHashSet<>(ticket.ahead());",
+            "order = new LinkedHashSet<>(ticket.ahead().subList(0, Math.max(0, ticket.ahead().size() - 1)));"),
     /** One departure removes all waiting tickets from the client's view. */
     ONE_DEPARTURE_CLEARS_THE_LINE(
             Source.TRACKER,
@@ -45,21 +45,21 @@ enum RecipeBug {
     /** A client whose predecessor has left takes its own ticket for the first one. */
     ANY_FIRST_TICKET_IS_TAKEN_FOR_ONES_OWN(
             Source.TRACKER,
-            "first.filter(line::contains).ifPresent(",
-            "first.flatMap(other -> line.stream().filter(own::contains).findFirst()).ifPresent("),
+            "first.filter(order::contains).ifPresent(",
+            "first.flatMap(other -> order.stream().filter(own::contains).findFirst()).ifPresent("),
     /** A client that stops waiting leaves its ticket behind. */
-    GIVING_UP_KEEPS_THE_TICKET(Source.LINE, "giveBack(ticket); if (first) {", "if (first) {"),
+    GIVING_UP_KEEPS_THE_TICKET(Source.LINE, "release(ticket); if (first) {", "if (first) {"),
     /** A client whose turn has come gets the lock even if its ticket is gone. */
     OWNER_IS_NOT_CHECKED_AFTER_THE_WAIT(
             Source.TRACKER,
             "Ticket ticket = own.remove(entry); if (ticket != null) { tickets.add(ticket); }",
-            "Ticket ticket = own.get(entry); if (ticket != null) { line.add(entry); }"),
+            "Ticket ticket = own.get(entry); if (ticket != null) { order.add(entry); }"),
     /** Reading the queue does not detect that the client's own tickets are missing. */
     READING_OVERLOOKS_OWN_TICKETS(
             Source.TRACKER,
             "retainOwn(before, present, departures == departuresBefore);"
                     + " if (before.stream().anyMatch(entry -> !present.contains(entry.key()))) {"
-                    + " own.doubtAllBut(entry -> present.contains(entry.key())); }",
+                    + " own.markUncertainExcept(entry -> present.contains(entry.key())); }",
             "own.seen(before);"),
     /** The next session treats the ticket of the last one as its own granted ticket. */
     TICKET_OF_THE_FORMER_SESSION_IS_ADOPTED(
@@ -68,7 +68,7 @@ enum RecipeBug {
             "void failed(QuorateException cause) {"
                     + " Ticket former = parts.size() == 1 ? ticket : null;"
                     + " if (former != null && cause instanceof SessionExpiredException) {"
-                    + " sessions.current().thenAccept(next -> complete(List.of(new Round(next).parts.get(0).own(former))));"
+                    + " context.session().thenAccept(next -> complete(List.of(new Round(ClientQueues.of(context, next)).parts.get(0).own(former))));"
                     + " } else if (giveUp()) { endedBy(cause); } }"),
     /** A session does not report the gap after a disconnection. */
     GAP_IS_NOT_TOLD(
@@ -82,11 +82,11 @@ enum RecipeBug {
             "if (!isThere && !batch.gap()) { gone(entry, number, first);"),
     /** A client gives up instead of waiting. */
     GIVES_UP_INSTEAD_OF_WAITING(
-            Source.ACQUISITION, "queued = true; if (onlyAtOnce) { nothing(); }", "queued = true; nothing();"),
+            Source.ACQUISITION, "queued = true; if (isTry) { completeEmpty(); }", "queued = true; completeEmpty();"),
     /** An attempt without waiting fails although the lock is free. */
     TRYING_GIVES_UP_TOO_EARLY(
             Source.LOOK,
-            "looks.stream().allMatch(CompletableFuture::join) ? Optional.of(sharing) : Optional.empty()",
+            "checks.stream().allMatch(CompletableFuture::join) ? Optional.of(sharing) : Optional.empty()",
             "Optional.empty()"),
     /** An owner does not learn that another client has removed its ticket. */
     REMOVAL_IS_NOT_NOTICED(Source.LINE, "lost.forEach(ownership -> ownership.lose(LossCause.ENTRY_DELETED));", ""),
@@ -283,7 +283,7 @@ enum RecipeBug {
             "* (options.capacity() + 1)) >>> Integer.SIZE"),
     /** If the backend does not accept a returned task at once, the task stays with its old consumer. */
     GIVING_A_TASK_BACK_IS_NOT_REPEATED(
-            Source.HELD_TASK, "context.schedule(PAUSE, () -> giveBack(next));", "given.complete(null);"),
+            Source.HELD_TASK, "context.schedule(PAUSE, () -> giveBack(next));", "removal.complete(null);"),
 
     // ---- barriers
 

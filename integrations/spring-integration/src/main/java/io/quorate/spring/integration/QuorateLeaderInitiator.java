@@ -41,7 +41,7 @@ public final class QuorateLeaderInitiator implements SmartLifecycle, Application
     private volatile LeaderEventPublisher events = new DefaultLeaderEventPublisher();
 
     /**
-     * Creates it.
+     * Creates an initiator that has not started.
      *
      * @param candidate its role is the name of the leadership in Quorate, for example for {@link Quorate#watchLeader}.
      *     Use a {@code DefaultCandidate} if you only need the events
@@ -87,7 +87,7 @@ public final class QuorateLeaderInitiator implements SmartLifecycle, Application
 
     private void lead(Leadership leadership) throws InterruptedException {
         String role = candidate.getRole();
-        Context term = new Term(leadership, role);
+        Context term = new TermContext(leadership, role);
         try {
             candidate.onGranted(term);
             events.publishOnGranted(this, term, role);
@@ -105,7 +105,7 @@ public final class QuorateLeaderInitiator implements SmartLifecycle, Application
     }
 
     /** A term as Spring Integration sees it. */
-    private record Term(Leadership leadership, String role) implements Context {
+    private record TermContext(Leadership leadership, String role) implements Context {
 
         @Override
         public boolean isLeader() {

@@ -33,16 +33,16 @@ public final class QuorateLockRegistry implements LockRegistry<Lock> {
 
     private final Quorate quorate;
     private final Function<Object, String> names;
-    private final Map<String, Known> locks = new ConcurrentHashMap<>();
+    private final Map<String, LockReference> locks = new ConcurrentHashMap<>();
     private final ReferenceQueue<Lock> unused = new ReferenceQueue<>();
 
     /** How often its thread holds each lock. The keys keep these locks in the memory. */
     private final Map<Lock, Integer> holds = new ConcurrentHashMap<>();
 
-    private static final class Known extends WeakReference<Lock> {
+    private static final class LockReference extends WeakReference<Lock> {
         private final String name;
 
-        Known(String name, Lock lock, ReferenceQueue<Lock> unused) {
+        LockReference(String name, Lock lock, ReferenceQueue<Lock> unused) {
             super(lock, unused);
             this.name = name;
         }
@@ -75,10 +75,10 @@ public final class QuorateLockRegistry implements LockRegistry<Lock> {
     public Lock obtain(Object lockKey) {
         String name = names.apply(requireNonNull(lockKey, "lockKey"));
         for (Reference<? extends Lock> gone = unused.poll(); gone != null; gone = unused.poll()) {
-            locks.remove(((Known) gone).name, gone);
+            locks.remove(((LockReference) gone).name, gone);
         }
         while (true) {
-            Known known = locks.computeIfAbsent(name, this::create);
+            LockReference known = locks.computeIfAbsent(name, this::create);
             Lock lock = known.get();
             if (lock != null) {
                 return lock;
@@ -87,8 +87,8 @@ public final class QuorateLockRegistry implements LockRegistry<Lock> {
         }
     }
 
-    private Known create(String name) {
-        return new Known(name, new RegisteredLock(quorate.lock(name).asJavaLock(), holds), unused);
+    private LockReference create(String name) {
+        return new LockReference(name, new RegisteredLock(quorate.lock(name).asJavaLock(), holds), unused);
     }
 
     /** Returns how many locks the registry knows. */

@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 
-/** Tells a registry how often its thread holds a lock. */
+/** Counts the holds of a lock for its registry. */
 final class RegisteredLock implements Lock {
 
     private final Lock lock;
@@ -45,7 +45,7 @@ final class RegisteredLock implements Lock {
         return acquired;
     }
 
-    /** A lock that was lost is given up as well. */
+    /** A lock that was lost is released as well. */
     @Override
     public void unlock() {
         boolean isOwner = true;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Contract of blocking calls: time limits and interrupts. Part of {@link LockContract}.
  *
- * <p>Most of it is skipped on a backend in virtual time, where nobody could let time pass meanwhile.
+ * <p>Most of it is skipped on a backend in virtual time, where no thread could let time pass meanwhile.
  */
 abstract class BlockingLockContract extends JavaLockContract {
 
@@ -149,7 +149,7 @@ abstract class BlockingLockContract extends JavaLockContract {
     }
 
     @Test
-    void downgradeThatIsInterruptedBeforeItBeginsGivesTheLockBack() throws InterruptedException {
+    void downgradeThatIsInterruptedBeforeItBeginsReleasesTheLock() throws InterruptedException {
         assumeRealTime();
         WriteLease lease = open("a").readWriteLock(NAME).writeLock().acquire();
 

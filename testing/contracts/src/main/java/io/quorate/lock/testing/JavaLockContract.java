@@ -227,7 +227,7 @@ abstract class JavaLockContract extends OneLockWorld {
     }
 
     @Test
-    void javaLockTellsOnUnlockThatItWasLost() throws Exception {
+    void javaLockReportsOnUnlockThatItWasLost() throws Exception {
         assumeRealTime();
         fixture().require(Fault.EXPIRE);
         Quorate a = open("a");

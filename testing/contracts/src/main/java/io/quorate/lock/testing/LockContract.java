@@ -90,7 +90,7 @@ public abstract class LockContract extends LockFaultContract {
         long token = first.token();
         LockLease holder = first;
         for (CompletableFuture<LockLease> waiter : waiters) {
-            assertThat(waiter).as("nobody is served out of turn").isNotDone();
+            assertThat(waiter).as("no waiter overtakes").isNotDone();
             await(holder.closeAsync());
             holder = await(waiter);
             assertThat(holder.token()).isGreaterThan(token);
@@ -350,7 +350,7 @@ public abstract class LockContract extends LockFaultContract {
 
         eventually(
                 () -> fixture().audit().watches() == 11 + 1,
-                "each ticket has one, its owner's; only the first of the ten that wait looks ahead");
+                "each ticket has one, its owner's; only the first of the ten that wait watches ahead");
         assertThat(holder.isHeld()).isTrue();
         waiting.forEach(one -> one.cancel(false));
         eventually(() -> contenders(a).size() == 1, "all have left");

@@ -55,7 +55,7 @@ abstract class LockFaultContract extends BlockingLockContract {
         assertThatThrownBy(stale::ensureHeld)
                 .isInstanceOf(OwnershipLostException.class)
                 .hasMessageContaining("token " + stale.token());
-        eventually(() -> losses.size() == 1, "the loss was told once");
+        eventually(() -> losses.size() == 1, "the loss was reported once");
         FencingGate gate = FencingGate.create();
         gate.run(current.token(), () -> {});
         assertThatThrownBy(() -> gate.run(stale.token(), () -> {})).isInstanceOf(OwnershipLostException.class);
@@ -104,11 +104,11 @@ abstract class LockFaultContract extends BlockingLockContract {
     }
 
     /**
-     * In which order is not promised: a backend may tell each of them of its ticket's end before it tells of the
+     * In which order is not promised: a backend may notify each of them of its ticket's end before it reports the
      * session's.
      */
     @Test
-    void waitersOfOneClientAllGetTheirTurnAfterTheirSessionExpired() {
+    void waitersOfOneClientAreAllGrantedAfterTheirSessionExpired() {
         fixture().require(Fault.EXPIRE);
         Quorate a = open("a");
         Quorate b = open("b");
@@ -130,7 +130,7 @@ abstract class LockFaultContract extends BlockingLockContract {
                 "all wait again, under a new session");
         while (!waiting.isEmpty()) {
             await(holder.closeAsync());
-            eventually(() -> waiting.stream().anyMatch(CompletableFuture::isDone), "one of them has its turn");
+            eventually(() -> waiting.stream().anyMatch(CompletableFuture::isDone), "one of them is granted");
             List<LockLease> granted = waiting.stream()
                     .filter(CompletableFuture::isDone)
                     .map(fixture()::await)
@@ -153,7 +153,7 @@ abstract class LockFaultContract extends BlockingLockContract {
         fixture().cut(session);
         eventually(() -> session.state() != SessionState.CONNECTED, "the connection is lost");
         assertThat(lease.isHeld()).isFalse();
-        eventually(() -> loss.get() == LossCause.CONNECTION_LOST, "the loss is told with its cause");
+        eventually(() -> loss.get() == LossCause.CONNECTION_LOST, "the loss is reported with its cause");
         fixture().restore(session);
 
         Quorate b = open("b");
@@ -190,7 +190,7 @@ abstract class LockFaultContract extends BlockingLockContract {
         Session session = session(a);
 
         fixture().cut(session);
-        eventually(() -> losses.get() == 1, "the deadline passes and is told, though nobody asks");
+        eventually(() -> losses.get() == 1, "the deadline passes and is reported without a call");
         assertThat(lease.isHeld()).isFalse();
         fixture().restore(session);
 
@@ -211,7 +211,7 @@ abstract class LockFaultContract extends BlockingLockContract {
         fixture().deleteRaw(lease.guard().key());
 
         eventually(() -> !lease.isHeld(), "the lease is lost");
-        eventually(() -> loss.get() == LossCause.ENTRY_DELETED, "the loss is told with its cause");
+        eventually(() -> loss.get() == LossCause.ENTRY_DELETED, "the loss is reported with its cause");
         assertThat(acquire(open("b")).token()).isGreaterThan(lease.token());
     }
 
@@ -299,13 +299,13 @@ abstract class LockFaultContract extends BlockingLockContract {
     void lossIsReportedAtOnceButNotAfterARelease() {
         fixture().require(Fault.EXPIRE);
         Quorate a = open("a");
-        List<String> told = new CopyOnWriteArrayList<>();
+        List<String> events = new CopyOnWriteArrayList<>();
         LockLease released = acquire(a);
-        released.onLost(cause -> told.add("released " + cause));
+        released.onLost(cause -> events.add("released " + cause));
         await(released.closeAsync());
         LockLease lost = acquire(a);
         // Closed before the loss: a callback that is registered after it may run before it can be closed.
-        lost.onLost(cause -> told.add("forgotten")).close();
+        lost.onLost(cause -> events.add("forgotten")).close();
         Session session = session(a);
         fixture().expire(session);
         eventually(() -> !lost.isHeld(), "the lease is lost");
@@ -313,10 +313,10 @@ abstract class LockFaultContract extends BlockingLockContract {
         lost.onLost(cause -> {
             throw new IllegalStateException("a user's callback fails");
         });
-        lost.onLost(cause -> told.add("lost"));
+        lost.onLost(cause -> events.add("lost"));
 
-        eventually(() -> told.contains("lost"), "the loss is told");
-        assertThat(told).doesNotContain("forgotten").noneMatch(line -> line.startsWith("released"));
+        eventually(() -> events.contains("lost"), "the loss is reported");
+        assertThat(events).doesNotContain("forgotten").noneMatch(line -> line.startsWith("released"));
     }
 
     @Test

@@ -130,7 +130,7 @@ public abstract class MultiLockContract extends RecipeContract {
         waiting.cancel(false);
 
         eventually(() -> contenders(a, NAMES.get(2)).size() == 1, "b has left");
-        eventually(() -> contenders(a, NAMES.get(0)).isEmpty(), "b has given back what it had");
+        eventually(() -> contenders(a, NAMES.get(0)).isEmpty(), "b has released what it had");
         assertThat(third.isHeld()).isTrue();
     }
 
@@ -197,7 +197,7 @@ public abstract class MultiLockContract extends RecipeContract {
 
         eventually(() -> !lease.isHeld(), "the lease is lost");
         assertThat(lease.state()).isEqualTo(Lease.State.LOST);
-        eventually(() -> losses.equals(List.of(LossCause.ENTRY_DELETED)), "the loss is told once");
+        eventually(() -> losses.equals(List.of(LossCause.ENTRY_DELETED)), "the loss is reported once");
         assertThat(await(all(open("b"))).token()).isGreaterThan(lease.token());
     }
 
@@ -227,7 +227,7 @@ public abstract class MultiLockContract extends RecipeContract {
     void leaseIsHeldThoughALockWasLostDuringTheWait() {
         fixture().require(Fault.DELETE_RAW);
         assumeThat(fixture().virtualTime())
-                .as("only virtual time can make sure that the client has noticed the loss before its turn comes")
+                .as("only virtual time can make sure that the client has noticed the loss before its grant")
                 .isPresent();
         VirtualTime time = fixture().virtualTime().orElseThrow();
         Quorate a = open("a");
@@ -268,11 +268,11 @@ public abstract class MultiLockContract extends RecipeContract {
         Quorate a = open("a");
         Quorate b = open("b");
         LockLease held = await(all(b));
-        List<CompletableFuture<Void>> turns = new ArrayList<>();
+        List<CompletableFuture<Void>> grants = new ArrayList<>();
         // A waiter behind the second client has a different ticket ahead than a waiter behind the holder.
         for (Quorate client : List.of(a, b, a)) {
-            turns.add(all(client).thenCompose(LockLease::closeAsync));
-            int tickets = turns.size() + 1;
+            grants.add(all(client).thenCompose(LockLease::closeAsync));
+            int tickets = grants.size() + 1;
             for (String name : NAMES) {
                 eventually(() -> contenders(b, name).size() == tickets, "it waits");
             }
@@ -281,8 +281,8 @@ public abstract class MultiLockContract extends RecipeContract {
         fixture().expire(session(a));
         await(held.closeAsync());
 
-        for (CompletableFuture<Void> turn : turns) {
-            await(turn);
+        for (CompletableFuture<Void> grant : grants) {
+            await(grant);
         }
     }
 
@@ -317,7 +317,7 @@ public abstract class MultiLockContract extends RecipeContract {
     }
 
     @Test
-    void closingTheClientGivesAllBackAndEndsItsWaiters() {
+    void closingTheClientReleasesAllAndEndsItsWaiters() {
         Quorate a = open("a");
         Quorate b = open("b");
         LockLease lease = await(all(a));

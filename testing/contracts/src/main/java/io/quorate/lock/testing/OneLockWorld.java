@@ -8,7 +8,7 @@ import io.quorate.lock.DistributedLock;
 import io.quorate.testing.RecipeContract;
 import java.util.List;
 
-/** Clients of one lock, for the contracts that look at it from several sides. */
+/** Clients of one lock, for the contracts that test it from several sides. */
 abstract class OneLockWorld extends RecipeContract {
 
     static final String NAME = "orders/42";

@@ -184,7 +184,7 @@ public abstract class ReadWriteLockContract extends RecipeContract {
     }
 
     @Test
-    void tryAcquireLooksWithoutQueueingUp() {
+    void tryAcquireChecksWithoutQueueingUp() {
         Quorate a = open("a");
         Quorate b = open("b");
         LockLease reader = await(read(a));
@@ -224,7 +224,7 @@ public abstract class ReadWriteLockContract extends RecipeContract {
     }
 
     @Test
-    void downgradeKeepsThePlaceAndTheTokenAndLetsNoWriterInBetween() {
+    void downgradeKeepsTheTicketAndTheTokenAndLetsNoWriterInBetween() {
         Quorate a = open("a");
         WriteLease writer = await(write(a));
         CompletableFuture<WriteLease> next = write(open("b"));
@@ -241,7 +241,7 @@ public abstract class ReadWriteLockContract extends RecipeContract {
         assertThat(view(a).holders()).extracting(Contender::owner).containsExactly("a");
         writer.close();
         await(writer.closeAsync());
-        assertThat(reader.isHeld()).as("the lost lease gives nothing back").isTrue();
+        assertThat(reader.isHeld()).as("the lost lease releases nothing").isTrue();
         assertThat(next).isNotDone();
         await(reader.closeAsync());
         assertThat(await(next).token()).isGreaterThan(reader.token());
@@ -266,7 +266,7 @@ public abstract class ReadWriteLockContract extends RecipeContract {
     }
 
     @Test
-    void downgradeThatItsCallerCompletesGivesTheLockBack() {
+    void downgradeThatItsCallerCompletesReleasesTheLock() {
         CompletableFuture<LockLease> downgrade = await(write(open("a"))).downgradeAsync();
         // As CompletableFuture.completeOnTimeout does.
         if (!downgrade.complete(null)) {
@@ -314,7 +314,7 @@ public abstract class ReadWriteLockContract extends RecipeContract {
         WriteLease writer = await(write(a));
         CompletableFuture<LockLease> downgrade = writer.downgradeAsync();
         if (!downgrade.cancel(false)) {
-            // The answer was here first, so there is a read lock that nobody has given up.
+            // The answer was here first, so there is a read lock that no caller has released.
             await(await(downgrade).closeAsync());
         }
 
@@ -368,7 +368,7 @@ public abstract class ReadWriteLockContract extends RecipeContract {
         fixture().expire(session);
 
         assertThat(staleAtGrant).allSatisfy(held -> assertThat(await(held)).isFalse());
-        eventually(() -> losses.size() == 1, "the loss is told once");
+        eventually(() -> losses.size() == 1, "the loss is reported once");
         fixture().restore(session);
     }
 
@@ -396,7 +396,7 @@ public abstract class ReadWriteLockContract extends RecipeContract {
     }
 
     @Test
-    void readersAndWritersHaveTheirTurnsThroughTheDeathOfTheLeader() {
+    void readersAndWritersAreGrantedThroughTheDeathOfTheLeader() {
         fixture().require(Fault.KILL_LEADER);
         Quorate a = open("a");
         Quorate b = open("b");

@@ -35,9 +35,9 @@ public abstract class RevocationContract extends RecipeContract {
         Quorate a = open("a");
         Quorate b = open("b");
         LockLease lease = await(a.lock(NAME).acquireAsync());
-        List<LockLease.RevocationRequest> told = new CopyOnWriteArrayList<>();
+        List<LockLease.RevocationRequest> events = new CopyOnWriteArrayList<>();
         lease.onRevokeRequested(request -> {
-            told.add(request);
+            events.add(request);
             lease.close();
         });
         CompletableFuture<LockLease> next = b.lock(NAME).acquireAsync();
@@ -47,7 +47,7 @@ public abstract class RevocationContract extends RecipeContract {
                 .isEqualTo(1);
 
         assertThat(await(next).token()).isGreaterThan(lease.token());
-        assertThat(told).singleElement().satisfies(request -> {
+        assertThat(events).singleElement().satisfies(request -> {
             assertThat(request.requestedBy()).isEqualTo("b");
             // Holders log the reason, so that control characters arrive escaped.
             assertThat(request.reason()).isEqualTo("maintenance\\u000aat noon");
@@ -120,10 +120,10 @@ public abstract class RevocationContract extends RecipeContract {
         // A server that lags would show the first request before the second.
         catchUp(a);
 
-        List<String> told = new CopyOnWriteArrayList<>();
-        lease.onRevokeRequested(request -> told.add(request.reason()));
+        List<String> events = new CopyOnWriteArrayList<>();
+        lease.onRevokeRequested(request -> events.add(request.reason()));
 
-        eventually(() -> told.equals(List.of("second")), "the last request is told");
+        eventually(() -> events.equals(List.of("second")), "the last request is delivered");
     }
 
     @Test
@@ -134,49 +134,49 @@ public abstract class RevocationContract extends RecipeContract {
         await(b.lock(NAME).requestRevocationAsync("to the first"));
         await(first.closeAsync());
         LockLease second = await(a.lock(NAME).acquireAsync());
-        List<String> told = new CopyOnWriteArrayList<>();
-        second.onRevokeRequested(request -> told.add(request.reason()));
+        List<String> events = new CopyOnWriteArrayList<>();
+        second.onRevokeRequested(request -> events.add(request.reason()));
 
         catchUp(b);
         await(b.lock(NAME).requestRevocationAsync("to the second"));
 
-        eventually(() -> !told.isEmpty(), "the second is told");
-        assertThat(told).containsExactly("to the second");
+        eventually(() -> !events.isEmpty(), "the second is notified");
+        assertThat(events).containsExactly("to the second");
     }
 
     @Test
     void formerHolderReceivesNoRequest() {
         Quorate a = open("a");
         Quorate b = open("b");
-        List<String> told = new CopyOnWriteArrayList<>();
+        List<String> events = new CopyOnWriteArrayList<>();
         LockLease first = await(a.lock(NAME).acquireAsync());
-        first.onRevokeRequested(request -> told.add("released"));
+        first.onRevokeRequested(request -> events.add("released"));
         await(first.closeAsync());
         LockLease second = await(a.lock(NAME).acquireAsync());
-        Subscription closed = second.onRevokeRequested(request -> told.add("closed"));
-        second.onRevokeRequested(request -> told.add("listening"));
+        Subscription closed = second.onRevokeRequested(request -> events.add("closed"));
+        second.onRevokeRequested(request -> events.add("listening"));
         closed.close();
         catchUp(b);
 
         await(b.lock(NAME).requestRevocationAsync("please"));
 
-        eventually(() -> told.contains("listening"), "who listens is told");
-        assertThat(told).containsExactly("listening");
+        eventually(() -> events.contains("listening"), "the listener is notified");
+        assertThat(events).containsExactly("listening");
     }
 
     @Test
     void allHoldersAreAsked() {
         Quorate a = open("a");
         Quorate b = open("b");
-        List<String> told = new CopyOnWriteArrayList<>();
+        List<String> events = new CopyOnWriteArrayList<>();
         for (Quorate client : List.of(a, b)) {
             await(client.readWriteLock(NAME).readLock().acquireAsync())
-                    .onRevokeRequested(request -> told.add("reader"));
+                    .onRevokeRequested(request -> events.add("reader"));
             await(DistributedSemaphore.builder(NAME)
                             .initialPermits(2)
                             .build(client)
                             .acquireAsync())
-                    .onRevokeRequested(request -> told.add("permit"));
+                    .onRevokeRequested(request -> events.add("permit"));
         }
         catchUp(a);
         catchUp(b);
@@ -184,21 +184,21 @@ public abstract class RevocationContract extends RecipeContract {
         assertThat(await(a.readWriteLock(NAME).requestRevocationAsync("write"))).isEqualTo(2);
         assertThat(await(b.semaphore(NAME).requestRevocationAsync("shrink"))).isEqualTo(2);
 
-        eventually(() -> told.size() == 4, "all are told");
-        assertThat(told).containsExactlyInAnyOrder("reader", "reader", "permit", "permit");
+        eventually(() -> events.size() == 4, "all are notified");
+        assertThat(events).containsExactlyInAnyOrder("reader", "reader", "permit", "permit");
     }
 
     @Test
     void holderOfSeveralLocksIsAskedForEach() {
         Quorate a = open("a");
-        List<String> told = new CopyOnWriteArrayList<>();
+        List<String> events = new CopyOnWriteArrayList<>();
         LockLease lease = await(a.multiLock(List.of("x", "y")).acquireAsync());
-        lease.onRevokeRequested(request -> told.add(request.reason()));
+        lease.onRevokeRequested(request -> events.add(request.reason()));
 
         assertThat(await(open("b").lock("y").requestRevocationAsync("one"))).isEqualTo(1);
-        eventually(() -> told.equals(List.of("one")), "the holder is told");
+        eventually(() -> events.equals(List.of("one")), "the holder is notified");
         assertThat(await(open("c").lock("x").requestRevocationAsync("other"))).isEqualTo(1);
-        eventually(() -> told.equals(List.of("one", "other")), "the holder is told again");
+        eventually(() -> events.equals(List.of("one", "other")), "the holder is notified again");
     }
 
     @Test
@@ -209,15 +209,15 @@ public abstract class RevocationContract extends RecipeContract {
                 .suspensionPolicy(SuspensionPolicy.UNTIL_DEADLINE)
                 .build(a)
                 .acquireAsync());
-        List<String> told = new CopyOnWriteArrayList<>();
-        lease.onRevokeRequested(request -> told.add(request.reason()));
+        List<String> events = new CopyOnWriteArrayList<>();
+        lease.onRevokeRequested(request -> events.add(request.reason()));
         Session session = session(a);
         fixture().cut(session);
         eventually(() -> session.state() != SessionState.CONNECTED, "a is cut off");
         await(open("b").lock(NAME).requestRevocationAsync("please"));
         fixture().restore(session);
 
-        eventually(() -> !told.isEmpty() || !lease.isHeld(), "it is told, unless the lease was lost meanwhile");
+        eventually(() -> !events.isEmpty() || !lease.isHeld(), "it is notified, unless the lease was lost meanwhile");
     }
 
     @Test

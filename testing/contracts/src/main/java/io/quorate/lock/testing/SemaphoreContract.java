@@ -60,7 +60,7 @@ public abstract class SemaphoreContract extends RecipeContract {
         awaitContenders(a, 2);
         CompletableFuture<LockLease> behind = take(open("c"), 4, 1);
         awaitContenders(a, 3);
-        assertThat(behind).as("three permits are free, but it is not its turn").isNotDone();
+        assertThat(behind).as("three permits are free, but it may not overtake").isNotDone();
 
         await(small.closeAsync());
         LockLease whole = await(large);
