@@ -13,8 +13,9 @@ import io.quorate.config.ConfigPublisher;
 import io.quorate.discovery.ServiceRegistration;
 import io.quorate.group.GroupSnapshot;
 import io.quorate.group.Membership;
-import io.quorate.job.JobProjection;
 import io.quorate.job.JobSnapshot;
+import io.quorate.job.ScheduledJob;
+import io.quorate.leader.LeaderElection;
 import io.quorate.lease.Contender;
 import io.quorate.lease.GrantRule;
 import io.quorate.lease.QueueView;
@@ -153,9 +154,9 @@ public final class Admin {
             case LOCK -> List.of(DistributedLock.ROOT);
             case READ_WRITE_LOCK -> List.of(DistributedReadWriteLock.ROOT);
             case SEMAPHORE -> List.of(DistributedSemaphore.ROOT, DistributedSemaphore.PERMITS_ROOT);
-            case LEADERSHIP -> List.of(QueueKeys.LEADERS);
+            case LEADERSHIP -> List.of(LeaderElection.ROOT);
             case GROUP -> List.of(Membership.ROOT);
-            case JOB -> List.of(QueueKeys.JOBS, QueueKeys.JOB_ENTRIES);
+            case JOB -> List.of(ScheduledJob.QUEUES, ScheduledJob.ROOT);
             case SHARDS -> List.of(QueueKeys.SHARDS);
             case SERVICE -> List.of(ServiceRegistration.ROOT);
             case TASK_QUEUE -> List.of(QueueKeys.TASKS);
@@ -220,8 +221,8 @@ public final class Admin {
             case LOCK -> DistributedLock.watchAll(context);
             case READ_WRITE_LOCK -> DistributedReadWriteLock.watchAll(context);
             case SEMAPHORE -> DistributedSemaphore.watchAll(context);
-            case LEADERSHIP -> WaitQueue.watchAll(context, QueueKeys.LEADERS, GrantRule.FIRST_ONLY);
-            case JOB -> WaitQueue.watchAll(context, QueueKeys.JOBS, GrantRule.FIRST_ONLY);
+            case LEADERSHIP -> WaitQueue.watchAll(context, LeaderElection.ROOT, GrantRule.FIRST_ONLY);
+            case JOB -> WaitQueue.watchAll(context, ScheduledJob.QUEUES, GrantRule.FIRST_ONLY);
             default -> throw new IllegalArgumentException(kind + " has no queue of holders and waiters");
         };
     }
@@ -242,7 +243,7 @@ public final class Admin {
      * @throws SessionClosedException if the client is closed
      */
     public Watcher<SortedMap<String, JobSnapshot>> watchJobs() {
-        return watchAll("scheduled jobs", QueueKeys.JOB_ENTRIES, entry -> new JobProjection());
+        return ScheduledJob.watchAll(context);
     }
 
     /**

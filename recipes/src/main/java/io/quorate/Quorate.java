@@ -15,21 +15,17 @@ import io.quorate.discovery.ServiceBalancer;
 import io.quorate.discovery.ServiceRegistration;
 import io.quorate.group.GroupSnapshot;
 import io.quorate.group.Membership;
-import io.quorate.job.JobOptions;
-import io.quorate.job.JobProjection;
+import io.quorate.job.JobRun;
 import io.quorate.job.JobSnapshot;
-import io.quorate.job.QueueScheduledJob;
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
+import io.quorate.leader.Candidate;
 import io.quorate.leader.LeaderElection;
-import io.quorate.leader.LeaderElectionOptions;
 import io.quorate.leader.LeaderLatch;
-import io.quorate.leader.LeaderLatchOptions;
-import io.quorate.leader.LeaderProjection;
-import io.quorate.leader.QueueLeaderElection;
-import io.quorate.leader.QueueLeaderLatch;
+import io.quorate.leader.Leadership;
 import io.quorate.lease.Acquirable;
 import io.quorate.lease.Contender;
+import io.quorate.lease.LeaseTask;
 import io.quorate.lease.LockLease;
 import io.quorate.lock.DistributedLock;
 import io.quorate.lock.DistributedReadWriteLock;
@@ -41,7 +37,6 @@ import io.quorate.queue.TaskQueues;
 import io.quorate.recipe.Projection;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeHost;
-import io.quorate.recipe.RecipeKeys;
 import io.quorate.shard.PlannedShardOwner;
 import io.quorate.shard.ShardKeys;
 import io.quorate.shard.ShardLoads;
@@ -78,7 +73,7 @@ import java.util.concurrent.Executor;
  * use the same name on the same backend and namespace share the recipe. Each method that takes a name throws
  * {@link InvalidKeyException} if it breaks the grammar of keys.
  *
- * <p>{@link #close()} gives back all that is held, once the bodies of elections have ended.
+ * <p>{@link #close()} gives back all that is held, once the tasks of elections have ended.
  */
 public final class Quorate implements RecipeHost, AutoCloseable {
 
@@ -195,39 +190,17 @@ public final class Quorate implements RecipeHost, AutoCloseable {
      * started, and with all clients that use the same name on the same backend and namespace.
      */
     public LeaderLatch leaderLatch(String name) {
-        return leaderLatch(name, LeaderLatchOptions.builder().build());
-    }
-
-    /** Returns a latch that competes for the leadership of the given name. */
-    public LeaderLatch leaderLatch(String name, LeaderLatchOptions options) {
-        return new QueueLeaderLatch(context, name, context.key(QueueKeys.LEADERS, name), options);
+        return LeaderLatch.builder(name).build(this);
     }
 
     /**
-     * Returns an election that runs a body while it leads, with default options. It competes once it is started, and
+     * Returns an election that runs a task while it leads, with default options. It competes once it is started, and
      * with all clients that use the same name on the same backend and namespace, latches included.
-     */
-    public LeaderElection leaderElection(String name, LeaderElection.Body body) {
-        return leaderElection(name, body, LeaderElectionOptions.builder().build());
-    }
-
-    /**
-     * Returns an election that runs a body while it leads.
      *
-     * @throws IllegalArgumentException if the stop grace is too long for the session timeout
+     * @see LeaderElection#builder
      */
-    public LeaderElection leaderElection(String name, LeaderElection.Body body, LeaderElectionOptions options) {
-        return QueueLeaderElection.blocking(context, name, context.key(QueueKeys.LEADERS, name), body, options);
-    }
-
-    /**
-     * Returns an election whose body needs no thread of its own.
-     *
-     * @throws IllegalArgumentException if the stop grace is too long for the session timeout
-     */
-    public LeaderElection leaderElectionAsync(
-            String name, LeaderElection.AsyncBody body, LeaderElectionOptions options) {
-        return QueueLeaderElection.async(context, name, context.key(QueueKeys.LEADERS, name), body, options);
+    public LeaderElection leaderElection(String name, LeaseTask<? super Leadership> task) {
+        return LeaderElection.builder(name).task(task).build(this);
     }
 
     /**
@@ -239,8 +212,7 @@ public final class Quorate implements RecipeHost, AutoCloseable {
      * @throws SessionClosedException if this client is closed
      */
     public Watcher<Optional<Contender>> watchLeader(String name) {
-        Key queue = context.key(QueueKeys.LEADERS, name);
-        return context.watch("leadership", name, queue, new LeaderProjection(queue));
+        return Candidate.watchLeader(this, name);
     }
 
     /**
@@ -266,35 +238,13 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Returns a job that runs once for each due time in the whole cluster, with default options. See
-     * {@link #scheduledJob(String, Schedule, ScheduledJob.Body, JobOptions)}.
-     */
-    public ScheduledJob scheduledJob(String name, Schedule schedule, ScheduledJob.Body body) {
-        return scheduledJob(name, schedule, body, JobOptions.builder().build());
-    }
-
-    /**
-     * Returns a job that runs once for each due time in the whole cluster. It takes part once it is started, together
-     * with all jobs of the same name on the same backend and namespace.
+     * Returns a job that runs once for each due time in the whole cluster, with default options. It takes part once it
+     * is started, together with all jobs of the same name on the same backend and namespace.
      *
-     * @param schedule the due times, the same on all instances
+     * @see ScheduledJob#builder
      */
-    public ScheduledJob scheduledJob(String name, Schedule schedule, ScheduledJob.Body body, JobOptions options) {
-        Key queue = context.key(QueueKeys.JOBS, name);
-        Key entry = RecipeKeys.of(QueueKeys.JOB_ENTRIES, name);
-        return QueueScheduledJob.blocking(context, name, queue, entry, schedule, body, options);
-    }
-
-    /**
-     * Returns a scheduled job whose body needs no thread of its own.
-     *
-     * @param schedule the due times, the same on all instances
-     */
-    public ScheduledJob scheduledJobAsync(
-            String name, Schedule schedule, ScheduledJob.AsyncBody body, JobOptions options) {
-        Key queue = context.key(QueueKeys.JOBS, name);
-        Key entry = RecipeKeys.of(QueueKeys.JOB_ENTRIES, name);
-        return QueueScheduledJob.async(context, name, queue, entry, schedule, body, options);
+    public ScheduledJob scheduledJob(String name, Schedule schedule, LeaseTask<? super JobRun> task) {
+        return ScheduledJob.builder(name, schedule).task(task).build(this);
     }
 
     /**
@@ -303,7 +253,7 @@ public final class Quorate implements RecipeHost, AutoCloseable {
      * @throws SessionClosedException if this client is closed
      */
     public Watcher<JobSnapshot> watchJob(String name) {
-        return context.watch("scheduled job", name, RecipeKeys.of(QueueKeys.JOB_ENTRIES, name), new JobProjection());
+        return ScheduledJob.watch(this, name);
     }
 
     /**

@@ -15,8 +15,8 @@ import io.quorate.SessionClosedException;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.embedded.log.Disk;
 import io.quorate.embedded.member.EnsembleDisks;
-import io.quorate.leader.Candidate;
 import io.quorate.leader.LeaderLatch;
+import io.quorate.recipe.RecipeState;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
@@ -137,7 +137,7 @@ final class EnsembleMisuseTest {
             leader.start();
             leader.await();
             waiter.start();
-            await().until(() -> waiter.state() instanceof Candidate.State.Waiting);
+            await().until(() -> waiter.isWaiting());
 
             ensemble.close();
 
@@ -148,8 +148,8 @@ final class EnsembleMisuseTest {
                     .isThrownBy(() -> first.lock("orders").acquire())
                     .withMessageContaining("this backend is closed");
             for (LeaderLatch latch : new LeaderLatch[] {leader, waiter}) {
-                await().until(() -> latch.state() instanceof Candidate.State.Failed failed
-                        && failed.cause() instanceof SessionClosedException);
+                await().until(() -> latch.state() == RecipeState.FAILED
+                        && latch.lastFailure().orElse(null) instanceof SessionClosedException);
             }
             await().until(() -> breaker.view().authority() == CircuitBreaker.Authority.DETACHED);
         }

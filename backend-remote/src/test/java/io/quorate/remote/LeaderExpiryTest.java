@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
 import io.quorate.leader.LeaderLatch;
-import io.quorate.leader.LeaderLatchOptions;
 import io.quorate.leader.Leadership;
 import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.remote.testing.ZooKeeperProxy;
@@ -65,9 +64,8 @@ final class LeaderExpiryTest {
     private void leaderIsLostBeforeTheNextOneLeads(SuspensionPolicy policy, Runnable fault) throws Exception {
         try (Quorate a = client(proxy.connectString(), SESSION);
                 Quorate b = client(servers.connectString(), Duration.ofSeconds(20));
-                LeaderLatch latchOfA = a.leaderLatch(
-                        "ledger",
-                        LeaderLatchOptions.builder().suspensionPolicy(policy).build());
+                LeaderLatch latchOfA =
+                        LeaderLatch.builder("ledger").suspensionPolicy(policy).build(a);
                 LeaderLatch latchOfB = b.leaderLatch("ledger")) {
             latchOfA.start();
             Leadership stale = latchOfA.await(LIMIT);

@@ -20,11 +20,11 @@ import java.util.function.UnaryOperator;
  */
 final class Corrections {
 
-    private final JobOptions options;
+    private final JobSettings settings;
     private final Deque<UnaryOperator<JobRecord>> all = new ArrayDeque<>();
 
-    Corrections(JobOptions options) {
-        this.options = options;
+    Corrections(JobSettings settings) {
+        this.settings = settings;
     }
 
     /** Notes a claim that may have taken effect, or may still do so, and whose body will never begin. */
@@ -77,7 +77,7 @@ final class Corrections {
         if (requested) {
             return next.withRequest(next.requestedAt().or(() -> Optional.of(dueAt)));
         }
-        if (later.isEmpty() || options.missedRuns() == JobOptions.MissedRuns.ALL) {
+        if (later.isEmpty() || settings.missedRuns() == ScheduledJob.MissedRuns.ALL) {
             return next.withOverdueFirst(dueAt).withNextDueAt(Optional.of(dueAt));
         }
         String reason = "its instance was cut off before it began, and a later run came first";

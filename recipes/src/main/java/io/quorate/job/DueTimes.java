@@ -1,8 +1,8 @@
 package io.quorate.job;
 
-import io.quorate.job.JobOptions.MissedRuns;
 import io.quorate.job.JobSnapshot.Outcome;
 import io.quorate.job.JobSnapshot.Run;
+import io.quorate.job.ScheduledJob.MissedRuns;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -35,7 +35,7 @@ final class DueTimes {
     private static final String MISSED = "no instance could run it in time";
 
     private final DeployedSchedule schedule;
-    private final JobOptions options;
+    private final JobSettings settings;
 
     /** The last time at which this instance saw the job advance, by its own clock. */
     private @Nullable Instant servedAt;
@@ -57,9 +57,9 @@ final class DueTimes {
         }
     }
 
-    DueTimes(DeployedSchedule schedule, JobOptions options) {
+    DueTimes(DeployedSchedule schedule, JobSettings settings) {
         this.schedule = schedule;
-        this.options = options;
+        this.settings = settings;
     }
 
     /** Notes that an instance has just decided about due times. */
@@ -149,7 +149,7 @@ final class DueTimes {
             // An operator deleted the entry during the run.
             next = next.withDecidedUntil(ended.dueAt());
         }
-        if (ended.outcome() == Outcome.STOPPED && options.repeatLostRuns()) {
+        if (ended.outcome() == Outcome.STOPPED && settings.repeatLostRuns()) {
             next = next.withOverdueFirst(ended.dueAt());
         }
         Sweep sweep = new Sweep(schedule, next, runner, now);
@@ -167,7 +167,7 @@ final class DueTimes {
         long losses = next.runs().stream()
                 .filter(each -> each.outcome() == Outcome.LOST && each.dueAt().equals(run.dueAt()))
                 .count();
-        return options.repeatLostRuns() && losses <= MAX_REPETITIONS ? next.withOverdueFirst(run.dueAt()) : next;
+        return settings.repeatLostRuns() && losses <= MAX_REPETITIONS ? next.withOverdueFirst(run.dueAt()) : next;
     }
 
     /** Returns a run in progress with its end. */
@@ -184,12 +184,12 @@ final class DueTimes {
 
     /** Decides about the due times that passed since the last decision, as the options say. */
     private void decidePassed(Sweep sweep, Instant now) {
-        if (options.missedRuns() == MissedRuns.ALL || isOnTime(sweep, now)) {
+        if (settings.missedRuns() == MissedRuns.ALL || isOnTime(sweep, now)) {
             sweep.decide(now, MAX_OVERDUE, MISSED);
             return;
         }
         Optional<Instant> latest = sweep.latestPassed();
-        boolean isStrict = options.missedRuns() == MissedRuns.SKIP;
+        boolean isStrict = settings.missedRuns() == MissedRuns.SKIP;
         sweep.skipOverdue(due -> (isStrict && isMissed(due, now)) || (latest.isPresent() && schedule.has(due)), MISSED);
         sweep.decide(now, isStrict && latest.filter(due -> isMissed(due, now)).isPresent() ? 0 : 1, MISSED);
     }
@@ -215,6 +215,6 @@ final class DueTimes {
     }
 
     private boolean isMissed(Instant dueAt, Instant now) {
-        return Duration.between(dueAt, now).compareTo(options.tolerance()) > 0;
+        return Duration.between(dueAt, now).compareTo(settings.tolerance()) > 0;
     }
 }

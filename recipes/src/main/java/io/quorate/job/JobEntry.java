@@ -37,44 +37,37 @@ final class JobEntry {
     private final String name;
     private final Key key;
     private final RecipeContext context;
-    private final JobOptions options;
+    private final JobSettings settings;
     private final Executor serialExecutor;
     private volatile @Nullable Watcher<SeenEntry> watcher;
     private volatile boolean known;
-    private volatile boolean closed;
 
     /**
-     * Creates it; {@link #follow} begins.
+     * Creates an entry that is unknown until {@link #follow} is called.
      *
      * @param serialExecutor runs one task at a time, and decides about changes by this instance
      */
-    JobEntry(String name, Key key, RecipeContext context, JobOptions options, Executor serialExecutor) {
+    JobEntry(String name, Key key, RecipeContext context, JobSettings settings, Executor serialExecutor) {
         this.name = name;
         this.key = key;
         this.context = context;
-        this.options = options;
+        this.settings = settings;
         this.serialExecutor = serialExecutor;
     }
 
-    /** Begins to follow the entry. Called by the flow; further calls have no effect. */
+    /** Begins to follow the entry. Called by the flow. */
     void follow(Runnable onChange) {
-        if (watcher == null) {
-            Watcher<SeenEntry> started = context.watch("scheduled job", name, key, new SeenEntry.Follower());
-            watcher = started;
-            started.onChange(change -> {
-                known = true;
-                serialExecutor.execute(onChange);
-            });
-        }
-    }
-
-    boolean isClosed() {
-        return closed;
+        // As a part, so that a run can still be recorded while the client is closing.
+        Watcher<SeenEntry> started = context.forParts().watch("scheduled job", name, key, new SeenEntry.Follower());
+        watcher = started;
+        started.onChange(change -> {
+            known = true;
+            serialExecutor.execute(onChange);
+        });
     }
 
     /** Stops following the entry. Called by the flow. */
     void close() {
-        closed = true;
         Watcher<SeenEntry> started = watcher;
         if (started != null) {
             started.close();
@@ -202,13 +195,13 @@ final class JobEntry {
      * have run. If those lie too far ahead, a clock was wrong, and that is why the entry was deleted.
      */
     private Instant beginning() {
-        Instant now = options.clock().instant();
+        Instant now = settings.clock().instant();
         Optional<Instant> decidedUntil = seen().decidedUntil();
         if (decidedUntil.isPresent()) {
             log.warn("The entry of scheduled job '{}' was deleted; the job continues with its next due time", name);
         }
         return decidedUntil
-                .filter(instant -> instant.isAfter(now) && !instant.isAfter(now.plus(options.tolerance())))
+                .filter(instant -> instant.isAfter(now) && !instant.isAfter(now.plus(settings.tolerance())))
                 .orElse(now);
     }
 }

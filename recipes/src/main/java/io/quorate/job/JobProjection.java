@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Computes what users see of a job from its entry. If that cannot be read, the last state remains. */
-public final class JobProjection implements Projection<JobSnapshot> {
+final class JobProjection implements Projection<JobSnapshot> {
 
     static final JobSnapshot NOTHING = new JobSnapshot(0, Optional.empty(), Optional.empty(), List.of());
 

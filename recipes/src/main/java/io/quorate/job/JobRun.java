@@ -19,8 +19,8 @@ public interface JobRun extends Leadership {
     Instant dueAt();
 
     /**
-     * Returns whether an earlier run for this due time did not reach its end. It may have had some of its effects. See
-     * {@link JobOptions.Builder#repeatLostRuns}.
+     * Returns whether an earlier attempt for this due time failed or did not reach its end. It may have had some of its
+     * effects. See {@link ScheduledJob.Builder#repeatLostRuns} and {@link ScheduledJob.Builder#retries}.
      */
     boolean isRepeated();
 }

@@ -1,27 +1,368 @@
 package io.quorate.job;
 
-import io.quorate.leader.Term;
+import io.quorate.BackendUnavailableException;
+import io.quorate.QuorateException;
+import io.quorate.QuorateListener;
+import io.quorate.internal.EscapingLogger;
+import io.quorate.job.DueTimes.Decision;
+import io.quorate.job.DueTimes.Runner;
+import io.quorate.job.JobSnapshot.Outcome;
+import io.quorate.job.JobSnapshot.Run;
+import io.quorate.leader.Leadership;
+import io.quorate.lease.Lease;
+import io.quorate.recipe.Failures;
+import io.quorate.recipe.Timer;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
-/** The term of an instance, as the body of its run sees it. */
-final class JobTerm extends Term implements JobRun {
+/**
+ * One turn of an instance: it waits for a due time, claims it, runs the body, and records how that ended. Then the next
+ * instance has its turn.
+ *
+ * <p>Confined to the flow of the job.
+ */
+final class JobTerm {
 
-    private final Instant dueAt;
-    private final boolean repeated;
+    private static final Logger log = EscapingLogger.of(JobTerm.class);
 
-    JobTerm(Term term, Instant dueAt, boolean repeated) {
-        super(term);
-        this.dueAt = dueAt;
-        this.repeated = repeated;
+    /** After this time without a run, another instance has its turn: the clock of this one may be wrong. */
+    private static final Duration LONGEST_TURN = Duration.ofMinutes(10);
+
+    private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+
+    /**
+     * How long a turn that is to stop waits for the answer to a claim. It does not give up at once: a run that was
+     * claimed and not begun is recorded as lost, unless the claim is taken back.
+     */
+    private static final Duration CLAIM_GRACE = Duration.ofSeconds(2);
+
+    /**
+     * How long a turn waits for the entry of the job. An instance that cannot watch the entry must leave the runs to
+     * the others.
+     */
+    private static final Duration ENTRY_GRACE = Duration.ofSeconds(2);
+
+    private final Job job;
+    private final Leadership term;
+    private final Standby standby;
+    private final Runner runner;
+    private final Timer timer;
+
+    private final Timer closeTimer;
+    private final CompletableFuture<Void> end = new CompletableFuture<>();
+    private long begunNanos;
+
+    /** Whether an answer of the backend or the end of the body is awaited. */
+    private boolean isBusy = true;
+
+    /** Whether it is the answer to a claim that is awaited, so that no body runs. */
+    private boolean isClaiming;
+
+    /** Whether something has changed while this turn was busy. */
+    private boolean hasToLookAgain;
+
+    /** The last claim of this turn, while the backend may have it and its body has not begun. */
+    private @Nullable Decision claim;
+
+    /** The run of this turn, if it has succeeded and the backend has not confirmed that. */
+    private @Nullable Run succeeded;
+
+    private boolean isOver;
+    private boolean hasLooked;
+    private boolean hasWarned;
+
+    /** The task, while it runs or waits for a retry. */
+    private @Nullable Execution execution;
+
+    JobTerm(Job job, Leadership term, Standby standby) {
+        this.job = job;
+        this.standby = standby;
+        this.term = term;
+        this.runner = new Runner(job.instance(), term.token());
+        this.timer = new Timer(job.context(), job.serialExecutor());
+        this.closeTimer = new Timer(job.context(), job.serialExecutor());
     }
 
-    @Override
-    public Instant dueAt() {
-        return dueAt;
+    /** Begins the term. The future completes when the instance should hand over. */
+    CompletableFuture<Void> start() {
+        begunNanos = nanos();
+        isBusy = false;
+        term.onStop(() -> step(this::stopping));
+        term.onLost(cause -> step(this::finishIfLost));
+        step(this::look);
+        return end;
     }
 
-    @Override
-    public boolean isRepeated() {
-        return repeated;
+    /** Lets a task that runs finish within the close timeout. Otherwise it ends the term, and takes a claim back. */
+    void close() {
+        if (execution == null) {
+            term.stepDown();
+        } else {
+            execution.stopRetrying();
+            closeTimer.set(job.settings().closeTimeout(), term::stepDown);
+        }
+    }
+
+    private void stopping() {
+        if (execution != null) {
+            execution.stopRetrying();
+        }
+        look();
+    }
+
+    /** A lost term does not wait for the backend. The {@link Corrections} record what only this instance knows. */
+    private void finishIfLost() {
+        if (execution == null && !term.isHeld()) {
+            finish(null);
+        }
+    }
+
+    /** Returns whether this turn decides about due times. */
+    boolean isActive() {
+        return !isOver && term.isHeld();
+    }
+
+    /**
+     * Runs a step in the flow of the job. If it fails, perhaps because of the user's clock, this turn ends, and the
+     * next instance has its own.
+     */
+    private void step(Runnable step) {
+        job.serialExecutor().execute(() -> {
+            try {
+                step.run();
+            } catch (Throwable e) {
+                finish(e);
+            }
+        });
+    }
+
+    /** Claims a run if there is one to do. Called when the entry has changed, or the time may have come. */
+    void look() {
+        if (isBusy) {
+            hasToLookAgain = true;
+            if (isClaiming && term.shouldStop()) {
+                timer.set(CLAIM_GRACE, () -> finish(null));
+            }
+        } else if (term.shouldStop()) {
+            finish(null);
+        } else if (!job.entry().isKnown()) {
+            timer.set(ENTRY_GRACE, () -> finish(null));
+        } else if (yields()) {
+            finish(null);
+        } else {
+            timer.cancel();
+            isBusy = true;
+            isClaiming = true;
+            hasToLookAgain = false;
+            var unused = job.entry()
+                    .change(term.guard(), this::claim)
+                    .whenComplete((decision, failure) -> step(() -> looked(decision, failure)));
+        }
+    }
+
+    /** Decides once, at the beginning of the term, whether a healthier instance should have it. */
+    private boolean yields() {
+        boolean isFirst = !hasLooked;
+        hasLooked = true;
+        return isFirst
+                && job.entry()
+                        .seen()
+                        .record()
+                        .filter(record -> job.health().shouldYield(record, nanos()))
+                        .isPresent();
+    }
+
+    private Decision claim(JobRecord record) {
+        Instant now = job.now();
+        if (isOver || term.shouldStop() || isDisconnected()) {
+            // A claim would reach the backend when this instance may no longer be able to begin the run.
+            return Decision.of(record);
+        }
+        standby.noteAdvances(now);
+        Decision decision = job.dueTimes().claim(job.corrections().applyTo(record), runner, now);
+        Decision earlier = claim;
+        if (earlier != null && earlier.run().equals(decision.run())) {
+            // The reply to the earlier attempt was lost.
+            decision = new Decision(decision.record(), decision.run(), earlier.requested());
+        }
+        claim = decision.run().isPresent() ? decision : earlier;
+        return decision;
+    }
+
+    private boolean isDisconnected() {
+        return term.state() == Lease.State.SUSPENDED;
+    }
+
+    private void looked(@Nullable Decision decision, @Nullable Throwable failure) {
+        if (isOver) {
+            return;
+        }
+        isClaiming = false;
+        timer.cancel();
+        if (decision == null) {
+            failed(failure, this::lookNow);
+        } else if (decision.run().isPresent()) {
+            begin(decision, decision.run().get());
+        } else if (hasToLookAgain) {
+            lookNow();
+        } else {
+            isBusy = false;
+            await(decision.record());
+        }
+    }
+
+    private void lookNow() {
+        isBusy = false;
+        look();
+    }
+
+    private void await(JobRecord record) {
+        if (nanos() - begunNanos > LONGEST_TURN.toNanos()) {
+            finish(null);
+            return;
+        }
+        Instant now = job.now();
+        warnOfClocks(record, now);
+        Optional<Instant> dueAt =
+                record.nextDueAt().filter(due -> record.pause().isEmpty());
+        timer.set(isDisconnected() ? RETRY_DELAY : Job.waitFor(dueAt, now), this::look);
+    }
+
+    private void warnOfClocks(JobRecord record, Instant now) {
+        if (!hasWarned && record.decidedUntil().isAfter(now.plus(job.settings().tolerance()))) {
+            hasWarned = true;
+            log.warn(
+                    "Scheduled job '{}' has run for {} already, but the clock of this instance says {}: it runs again after that"
+                            + " time. Compare the clocks of the instances. If that run was wrong, delete {}",
+                    job.name(),
+                    record.decidedUntil(),
+                    now,
+                    job.entry().key());
+        }
+    }
+
+    // ---- the run
+
+    private void begin(Decision decision, Run run) {
+        if (term.shouldStop()) {
+            takeBack(decision);
+            return;
+        }
+        Duration late = Duration.between(run.dueAt(), run.startedAt());
+        job.context()
+                .emit(new JobEvent.Started(QuorateListener.Event.familyOf(job.name()), run.dueAt(), run.token(), late));
+        long startedNanos = nanos();
+        Execution started = new Execution(job, term, run.dueAt());
+        claim = null;
+        execution = started;
+        var unused = started.start(DueTimes.isRepeated(decision.record(), run.dueAt()))
+                .thenAccept(result -> step(() -> {
+                    execution = null;
+                    if (started.hasBegun()) {
+                        ended(run, decision.requested(), result, Duration.ofNanos(nanos() - startedNanos));
+                    } else {
+                        takeBack(decision);
+                    }
+                    finishIfLost();
+                }));
+    }
+
+    /** Lets a run whose task never began wait for the next term. */
+    private void takeBack(Decision decision) {
+        claim = decision;
+        // On a fresh read: the watch may not have reported the claim yet.
+        record(() ->
+                job.entry().amend(record -> job.corrections().takenBack(record, runner.token(), decision.requested())));
+    }
+
+    private void ended(Run claimed, boolean requested, Execution.Result result, Duration took) {
+        Throwable failure = result.failure();
+        Run run = DueTimes.withOutcome(claimed, result.outcome(), took, failure == null ? "" : failure.toString());
+        if (failure != null) {
+            log.error("Scheduled job '{}' failed in its run of {}", job.name(), run.dueAt(), failure);
+        }
+        if (run.outcome() == Outcome.SUCCEEDED) {
+            job.health().succeeded();
+            succeeded = term.shouldStop() ? null : run;
+        } else if (run.outcome() == Outcome.FAILED && failure != null) {
+            job.health().failed(run.token(), failure);
+        }
+        Instant now = nowOr(run.startedAt());
+        record(() -> job.entry()
+                .change(
+                        term.guard(),
+                        record -> Decision.of(job.dueTimes().ended(record, run, requested, runner, now))));
+    }
+
+    /** Returns the time, or another one if the user's clock fails. A run that has ended must be recorded. */
+    private Instant nowOr(Instant other) {
+        try {
+            return job.now();
+        } catch (RuntimeException e) {
+            log.error("The clock of scheduled job '{}' failed", job.name(), e);
+            return other;
+        }
+    }
+
+    private void record(Supplier<CompletableFuture<?>> change) {
+        var unused = change.get()
+                .whenComplete((done, failure) -> step(() -> {
+                    if (failure == null) {
+                        claim = null;
+                        succeeded = null;
+                        finish(null);
+                    } else {
+                        failed(failure, () -> record(change));
+                    }
+                }));
+    }
+
+    // ---- the end
+
+    /**
+     * Repeats what the backend could not serve. Any other failure ends the turn; if that is not because it was lost, it
+     * is reported.
+     */
+    private void failed(@Nullable Throwable failure, Runnable again) {
+        Throwable cause = failure == null ? null : Failures.cause(failure);
+        if (!term.isHeld()) {
+            finish(null);
+        } else if (cause instanceof BackendUnavailableException) {
+            timer.set(RETRY_DELAY, again);
+        } else {
+            finish(
+                    cause instanceof QuorateException lost && lost.outcome() == QuorateException.Outcome.GONE
+                            ? null
+                            : cause);
+        }
+    }
+
+    private void finish(@Nullable Throwable failure) {
+        isOver = true;
+        isBusy = true;
+        timer.cancel();
+        closeTimer.cancel();
+        if (claim != null) {
+            job.corrections().neverBegan(runner.token(), claim.requested());
+        } else if (succeeded != null) {
+            job.corrections().succeeded(succeeded);
+        }
+        claim = null;
+        succeeded = null;
+        if (failure == null) {
+            end.complete(null);
+        } else {
+            end.completeExceptionally(failure);
+        }
+        standby.look();
+    }
+
+    private long nanos() {
+        return job.context().ticker().nanos();
     }
 }

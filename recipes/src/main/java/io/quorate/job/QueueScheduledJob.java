@@ -1,153 +1,104 @@
 package io.quorate.job;
 
-import static io.quorate.internal.Printable.printable;
-import static java.util.Objects.requireNonNull;
-
 import io.quorate.Key;
-import io.quorate.Subscription;
+import io.quorate.SessionClosedException;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.job.JobSnapshot.Pause;
-import io.quorate.leader.AsyncRun;
-import io.quorate.leader.BlockingRun;
-import io.quorate.leader.BodyRun;
-import io.quorate.leader.Candidate;
-import io.quorate.leader.LeaderElectionOptions;
-import io.quorate.leader.QueueLeaderElection;
-import io.quorate.leader.Term;
-import io.quorate.lease.Lease.SuspensionPolicy;
+import io.quorate.leader.LeaderElection;
+import io.quorate.leader.Leadership;
+import io.quorate.recipe.Recipe;
 import io.quorate.recipe.RecipeContext;
-import io.quorate.recipe.SerialExecutor;
+import io.quorate.recipe.RecipeKeys;
+import io.quorate.recipe.RecipeState;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** A job whose runs are claimed in one entry, by the instance whose ticket is the first of a queue. */
-public final class QueueScheduledJob implements ScheduledJob {
+final class QueueScheduledJob extends Recipe implements ScheduledJob {
 
     private static final Logger log = EscapingLogger.of(QueueScheduledJob.class);
 
+    private static final String KIND = "scheduled job";
+
+    /** A term needs some time to record its run or to take its claim back, however short the close timeout is. */
+    private static final Duration SHORTEST_TERM_TIMEOUT = Duration.ofSeconds(1);
+
     private final Job job;
-    private final QueueLeaderElection election;
+    private final LeaderElection election;
     private final Standby standby;
-    private final String what;
+    private final AtomicBoolean isStarted = new AtomicBoolean();
 
-    /** The turn of this instance, or its last one. Touched by the flow. */
-    private @Nullable JobTurn turn;
+    /** The term of this instance, or its last one. Confined to the job's serial executor. */
+    private @Nullable JobTerm term;
 
-    /** Ends the standby with the client. Touched by the flow. */
-    private Subscription registration = () -> {};
-
-    private QueueScheduledJob(
-            RecipeContext context,
-            String name,
-            Key queue,
-            Key entry,
-            Schedule schedule,
-            Job.Bodies bodies,
-            JobOptions options) {
-        this.what = "scheduled job '" + name + "'";
-        DeployedSchedule deployed = new DeployedSchedule(requireNonNull(schedule, "schedule"));
-        DueTimes dueTimes = new DueTimes(deployed, options);
-        SerialExecutor serialExecutor = new SerialExecutor(what, context.callbackExecutor());
-        JobEntry state = new JobEntry(name, entry, context, options, serialExecutor);
+    QueueScheduledJob(RecipeContext context, String name, Schedule schedule, JobTask task, JobSettings settings) {
+        super(context, KIND, name);
+        context.ensureOpen();
+        Key queue = context.key(QUEUES, name);
+        DeployedSchedule deployed = new DeployedSchedule(schedule);
+        // The job calls the user's schedule and clock in most of its steps, so its state lives on the callback
+        // executor.
+        Executor executor = callbacks();
+        JobEntry entry = new JobEntry(name, RecipeKeys.of(ROOT, name), context, settings, executor);
+        DueTimes dueTimes = new DueTimes(deployed, settings);
         this.job = new Job(
-                name, context, options, deployed, dueTimes, new Corrections(options), state, serialExecutor, bodies);
-        this.standby = new Standby(job, () -> turn != null && turn.isActive());
-        this.election = new QueueLeaderElection(
-                context.forParts(),
-                what,
-                "the turn of scheduled job '" + name + "'",
                 name,
-                queue,
-                this::nextTurn,
-                context.callbackExecutor()::isCurrent,
-                LeaderElectionOptions.builder()
-                        // A connection that breaks for a moment must not interrupt a run.
-                        .suspensionPolicy(SuspensionPolicy.UNTIL_DEADLINE)
-                        .closeGrace(options.closeGrace())
-                        .build());
+                context,
+                settings,
+                deployed,
+                dueTimes,
+                new Corrections(settings),
+                entry,
+                executor,
+                task,
+                new Health());
+        this.standby = new Standby(job, () -> term != null && term.isActive());
+        this.election = LeaderElection.builder(name)
+                .partOf(KIND, queue)
+                .asyncTask(leadership ->
+                        CompletableFuture.completedFuture(leadership).thenComposeAsync(this::lead, executor))
+                .closeTimeout(Collections.max(List.of(settings.closeTimeout(), SHORTEST_TERM_TIMEOUT)))
+                .finishOnClose(true)
+                .build(context.forParts());
     }
 
-    /** Returns the job of the given name with a body that blocks. */
-    public static QueueScheduledJob blocking(
-            RecipeContext context,
-            String name,
-            Key queue,
-            Key entry,
-            Schedule schedule,
-            Body body,
-            JobOptions options) {
-        requireNonNull(body, "body");
-        Job.Bodies bodies = (run, progress, callbacks) -> new BlockingRun(
-                leadership -> {
-                    progress.begun = true;
-                    body.run(run);
-                    progress.done = true;
-                },
-                run,
-                context.taskExecutor());
-        return new QueueScheduledJob(context, name, queue, entry, schedule, bodies, options);
-    }
-
-    /** Returns the job of the given name with a body that does not block. */
-    public static QueueScheduledJob async(
-            RecipeContext context,
-            String name,
-            Key queue,
-            Key entry,
-            Schedule schedule,
-            AsyncBody body,
-            JobOptions options) {
-        requireNonNull(body, "body");
-        Job.Bodies bodies = (run, progress, callbacks) -> new AsyncRun(
-                leadership -> {
-                    progress.begun = true;
-                    return body.run(run).thenRun(() -> progress.done = true);
-                },
-                run,
-                callbacks);
-        return new QueueScheduledJob(context, name, queue, entry, schedule, bodies, options);
-    }
-
-    private BodyRun nextTurn(Term term, Executor callbacks) {
-        JobTurn next = new JobTurn(job, term, callbacks, standby);
-        job.serialExecutor().execute(() -> turn = next);
-        return next;
+    private CompletableFuture<Void> lead(Leadership leadership) {
+        if (isClosed()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        JobTerm next = new JobTerm(job, leadership, standby);
+        term = next;
+        return next.start();
     }
 
     private void changed() {
         standby.look();
-        JobTurn current = turn;
-        if (current != null) {
-            current.look();
+        if (term != null) {
+            term.look();
         }
-    }
-
-    @Override
-    public String name() {
-        return job.name();
     }
 
     @Override
     public void start() {
-        noteStart();
-        election.start();
-        job.serialExecutor().execute(this::follow);
+        ensureOpen();
+        if (isStarted.compareAndSet(false, true)) {
+            noteStart();
+            begin();
+        }
     }
 
-    private void follow() {
-        if (job.entry().isClosed()) {
-            return;
-        }
-        registration.close();
-        registration = job.context().onClose(() -> {
-            stopFollowing();
-            return CompletableFuture.completedFuture(null);
-        });
+    @Override
+    protected void onStart() {
+        election.start();
         job.entry().follow(this::changed);
     }
 
@@ -156,18 +107,37 @@ public final class QueueScheduledJob implements ScheduledJob {
             Instant unused = job.schedule().started(job.now());
         } catch (RuntimeException e) {
             // The first reading that succeeds counts as the start.
-            log.error("The clock of {} failed", what, e);
+            log.error("The clock of {} failed", this, e);
         }
     }
 
     @Override
-    public Candidate.State state() {
-        return election.state();
+    protected RecipeState runningState() {
+        RecipeState state = election.state();
+        if (state != RecipeState.FAILED && job.health().degradation().isPresent()) {
+            return RecipeState.DEGRADED;
+        }
+        return state == RecipeState.NEW ? RecipeState.JOINING : state;
+    }
+
+    @Override
+    public Optional<Throwable> lastFailure() {
+        return election.lastFailure().or(() -> job.health().degradation().filter(failure -> !isClosed()));
+    }
+
+    @Override
+    public Optional<Leadership> leadership() {
+        return election.leadership();
+    }
+
+    @Override
+    public boolean isWaiting() {
+        return election.isWaiting();
     }
 
     @Override
     public JobSnapshot view() throws InterruptedException {
-        return job.context().await("the state of " + what, job.entry()::view);
+        return job.context().await("the state of " + this, job.entry()::view);
     }
 
     @Override
@@ -177,7 +147,7 @@ public final class QueueScheduledJob implements ScheduledJob {
 
     @Override
     public void runNow() throws InterruptedException {
-        change(this::request, "the request for a run of " + what);
+        change(this::request, "the request for a run of " + this);
     }
 
     @Override
@@ -191,7 +161,7 @@ public final class QueueScheduledJob implements ScheduledJob {
 
     @Override
     public void pause(String reason) throws InterruptedException {
-        change(pausing(reason), "the pause of " + what);
+        change(pausing(reason), "the pause of " + this);
     }
 
     @Override
@@ -206,7 +176,7 @@ public final class QueueScheduledJob implements ScheduledJob {
 
     @Override
     public void resume() throws InterruptedException {
-        change(this::resumed, "the end of the pause of " + what);
+        change(this::resumed, "the end of the pause of " + this);
     }
 
     @Override
@@ -227,6 +197,7 @@ public final class QueueScheduledJob implements ScheduledJob {
     }
 
     private void change(Function<JobRecord, JobRecord> change, String subject) throws InterruptedException {
+        ensureOpen();
         job.context()
                 .awaitChange(
                         subject,
@@ -235,31 +206,34 @@ public final class QueueScheduledJob implements ScheduledJob {
     }
 
     private CompletableFuture<Void> changeAsync(Function<JobRecord, JobRecord> change) {
+        try {
+            ensureOpen();
+        } catch (SessionClosedException | IllegalStateException e) {
+            return CompletableFuture.failedFuture(e);
+        }
         return job.context().onCallbackExecutor(job.entry().change(change).thenApply(done -> null));
     }
 
     @Override
-    public CompletableFuture<Void> closeAsync() {
-        stopFollowing();
-        return election.closeAsync();
-    }
-
-    @Override
-    public void close() {
-        stopFollowing();
-        election.close();
-    }
-
-    private void stopFollowing() {
+    protected CompletableFuture<?> onClose() {
+        CompletableFuture<Void> closed = election.closeAsync();
         job.serialExecutor().execute(() -> {
-            job.entry().close();
             standby.close();
-            registration.close();
+            if (term != null) {
+                term.close();
+            }
         });
+        var unused = election.stopAsync().thenRun(job.entry()::close);
+        return closed;
     }
 
     @Override
-    public String toString() {
-        return printable(what);
+    protected CompletableFuture<?> whenStopped() {
+        return election.stopAsync();
+    }
+
+    @Override
+    protected boolean mayWaitInClose() {
+        return super.mayWaitInClose() && !job.task().isCurrent();
     }
 }

@@ -1,11 +1,28 @@
 package io.quorate.job;
 
+import static io.quorate.internal.Printable.printable;
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.InvalidKeyException;
+import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
-import io.quorate.Quorate;
+import io.quorate.SessionClosedException;
 import io.quorate.TimeoutExceededException;
-import io.quorate.leader.Candidate;
+import io.quorate.Watcher;
+import io.quorate.leader.Leadership;
+import io.quorate.lease.AsyncLeaseTask;
+import io.quorate.lease.LeaseTask;
+import io.quorate.recipe.Projection;
+import io.quorate.recipe.RecipeHandle;
+import io.quorate.recipe.RecipeHost;
+import io.quorate.recipe.RecipeKeys;
+import io.quorate.recipe.RecipeState;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A job that runs once for each due time in the whole cluster.
@@ -17,58 +34,68 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>A due time that passes during a run is skipped. {@link #view()} shows the latest runs and what was skipped.
  *
+ * <p>An instance is {@link RecipeState#DEGRADED} while it leaves the runs to others because its task has failed, and
+ * while a task that ignored the request to stop still runs.
+ *
  * <p>Safe for use by many threads.
  */
-public interface ScheduledJob extends AutoCloseable {
+public interface ScheduledJob extends RecipeHandle {
 
-    /** The work of a job. */
-    @FunctionalInterface
-    interface Body {
+    /** The key above the entries of all jobs, which hold their due times and runs. */
+    Key ROOT = Key.of("/jobs/entries");
 
-        /**
-         * Does the work for one due time, on a thread of its own. To return means that the work is done.
-         *
-         * <p>The thread is interrupted when the instance is about to lose the run, or the close grace has passed.
-         * {@link JobRun#shouldStop()} says the same. The body then either finishes soon, or gives up by throwing an
-         * exception.
-         *
-         * @throws Exception if the work is not done
-         */
-        void run(JobRun run) throws Exception;
+    /** The key above the queues in which the instances of all jobs wait. */
+    Key QUEUES = Key.of("/jobs/queues");
+
+    /**
+     * Returns a builder for a job. All jobs of one name on the same backend and namespace work together.
+     *
+     * @param schedule the due times, usually the same on all instances
+     */
+    static Builder builder(String name, Schedule schedule) {
+        return new Builder(name, schedule);
     }
 
-    /** The work of a job that needs no thread of its own. */
-    @FunctionalInterface
-    interface AsyncBody {
-
-        /**
-         * Begins the work for one due time; called on the callback executor of the client, and must not block there.
-         * {@link JobRun#onStop} reports when it should come to an end.
-         *
-         * @return completes when the work is done, and fails if it is not done
-         */
-        CompletionStage<?> run(JobRun run);
+    /**
+     * Watches a job without taking part in it.
+     *
+     * @throws SessionClosedException if the client is closed
+     */
+    static Watcher<JobSnapshot> watch(RecipeHost host, String name) {
+        return host.context().watch("scheduled job", name, RecipeKeys.of(ROOT, name), new JobProjection());
     }
 
-    /** Returns the name of the job. */
-    String name();
+    /**
+     * Watches all jobs by their names, for tools.
+     *
+     * @throws SessionClosedException if the client is closed
+     */
+    static Watcher<SortedMap<String, JobSnapshot>> watchAll(RecipeHost host) {
+        return host.context()
+                .watch(
+                        "all scheduled jobs",
+                        ROOT.toString(),
+                        ROOT,
+                        Projection.byName(ROOT, entry -> new JobProjection()));
+    }
 
     /**
      * Takes part from now on. Returns without waiting; further calls have no effect.
      *
+     * @throws SessionClosedException if the client is closed
      * @throws IllegalStateException if the job is closed
      */
     void start();
 
-    /**
-     * Returns what this instance does: it {@linkplain Candidate.State.Leading leads} if it starts the next run or runs
-     * the body, and {@linkplain Candidate.State.Waiting waits} if that is the turn of another instance.
-     */
-    Candidate.State state();
+    /** Returns the term of this instance if it starts the next run or runs the task. */
+    Optional<Leadership> leadership();
+
+    /** Returns whether this instance is in the queue and others are ahead. */
+    boolean isWaiting();
 
     /**
      * Asks the backend for the state of the job in the whole cluster: its next due time, the run in progress, and the
-     * latest runs. {@link Quorate#watchJob} follows it.
+     * latest runs. {@link #watch} follows it.
      *
      * @throws TimeoutExceededException if the backend did not answer within the operation timeout of the client
      * @throws InterruptedException if the thread is interrupted while it waits for the answer
@@ -132,16 +159,156 @@ public interface ScheduledJob extends AutoCloseable {
     /**
      * Takes no further part. Idempotent.
      *
-     * <p>A run in progress may finish within {@link JobOptions#closeGrace()}. It is then told to stop, and gets at most
-     * one more second. No other instance starts a run before the body has ended, or that time has passed. The future
-     * completes once another instance can run the job; it never fails.
-     */
-    CompletableFuture<Void> closeAsync();
-
-    /**
-     * Closes as {@link #closeAsync()} does and waits until the body has ended, at most for the grace and a second. A
-     * call by the body itself, in a callback, on an event loop, or by an interrupted thread does not wait.
+     * <p>A run in progress may finish within the {@linkplain Builder#closeTimeout close timeout}. It is then asked to
+     * stop, and gets at most one more second. No other instance starts a run before the body has ended, or that time
+     * has passed. The future completes once another instance can run the job; it never fails.
      */
     @Override
-    void close();
+    CompletableFuture<Void> closeAsync();
+
+    /** The policy for due times that passed while no instance could run the job. */
+    enum MissedRuns {
+        /** They are skipped. Only the latest one runs, if it is within the {@linkplain Builder#tolerance tolerance}. */
+        SKIP,
+        /** The latest one runs, the others are skipped. */
+        LATEST,
+        /** The latest 100 run, one after another and the oldest first. Earlier ones are skipped. */
+        ALL
+    }
+
+    /**
+     * Builds jobs. If the instances of a job differ, each one applies its own settings. Not safe for use by many
+     * threads. A setter throws {@link IllegalArgumentException} for a value out of its range.
+     */
+    final class Builder {
+
+        private static final Duration MAX_TOLERANCE = Duration.ofDays(1_000);
+        private static final int MAX_RETRIES = 20;
+
+        private final String name;
+        private final Schedule schedule;
+        private @Nullable JobTask task;
+        private MissedRuns missedRuns = MissedRuns.LATEST;
+        private Duration tolerance = Duration.ofMinutes(5);
+        private boolean repeatLostRuns;
+        private int retries;
+        private Duration retryDelay = Duration.ofSeconds(1);
+        private Duration closeTimeout = Duration.ofSeconds(10);
+        private InstantSource clock = InstantSource.system();
+
+        private Builder(String name, Schedule schedule) {
+            this.name = requireNonNull(name, "name");
+            this.schedule = requireNonNull(schedule, "schedule");
+        }
+
+        /**
+         * Sets the work for one due time, which runs on a thread of its own. To return means that the work is done.
+         *
+         * <p>The thread is interrupted when the instance is about to lose the run, or the close timeout has passed. The
+         * task then either finishes soon, or gives up by throwing an exception.
+         */
+        public Builder task(LeaseTask<? super JobRun> task) {
+            this.task = JobTask.blocking(requireNonNull(task, "task"));
+            return this;
+        }
+
+        /**
+         * Sets a task that needs no thread, in place of a {@link #task}. Its stage completes when the work is done, and
+         * fails if it is not done. {@link JobRun#onStop} reports when it has to stop.
+         */
+        public Builder asyncTask(AsyncLeaseTask<? super JobRun> task) {
+            this.task = JobTask.async(requireNonNull(task, "task"));
+            return this;
+        }
+
+        /**
+         * Sets what happens to due times that passed while no instance could run the job. By default the latest one
+         * runs.
+         */
+        public Builder missedRuns(MissedRuns policy) {
+            this.missedRuns = requireNonNull(policy, "policy");
+            return this;
+        }
+
+        /**
+         * Sets how late a run may start with {@link MissedRuns#SKIP}, and by how much the clocks of the instances may
+         * differ without a skipped due time; 0 to 1,000 days, 5 minutes by default.
+         */
+        public Builder tolerance(Duration tolerance) {
+            if (requireNonNull(tolerance, "tolerance").isNegative() || tolerance.compareTo(MAX_TOLERANCE) > 0) {
+                throw new IllegalArgumentException(
+                        "the tolerance must be 0 to " + MAX_TOLERANCE.toDays() + " days, but is " + tolerance);
+            }
+            this.tolerance = tolerance;
+            return this;
+        }
+
+        /**
+         * Sets whether a run that did not reach its end, because its instance crashed, was cut off or shut down, is
+         * repeated on another instance. The work is then done at least once, otherwise at most once, which is the
+         * default. A run whose instance crashed is repeated up to three times.
+         */
+        public Builder repeatLostRuns(boolean repeat) {
+            this.repeatLostRuns = repeat;
+            return this;
+        }
+
+        /**
+         * Sets how often a task that fails runs again, on the same instance and as part of the same run. By default it
+         * does not.
+         *
+         * @param count 0 to 20
+         * @param firstDelay the pause before the first retry; positive. It doubles with each further one
+         */
+        public Builder retries(int count, Duration firstDelay) {
+            if (count < 0 || count > MAX_RETRIES) {
+                throw new IllegalArgumentException(
+                        "the number of retries must be 0 to " + MAX_RETRIES + ", but is " + count);
+            }
+            if (requireNonNull(firstDelay, "firstDelay").isNegative() || firstDelay.isZero()) {
+                throw new IllegalArgumentException("the retry delay must be positive, but is " + firstDelay);
+            }
+            this.retries = count;
+            this.retryDelay = firstDelay;
+            return this;
+        }
+
+        /**
+         * Sets how long a run in progress may continue after the job or its client is closed; not negative, 10 seconds
+         * by default. The task is then asked to stop, and gets one more second before another instance may run the job.
+         *
+         * <p>After the loss of a run, the instance waits as long for its task, but at least a second. It then abandons
+         * the task and takes part again.
+         */
+        public Builder closeTimeout(Duration timeout) {
+            if (requireNonNull(timeout, "timeout").isNegative()) {
+                throw new IllegalArgumentException("the close timeout must not be negative, but is " + timeout);
+            }
+            this.closeTimeout = timeout;
+            return this;
+        }
+
+        /** Sets the clock that due times are compared with. The default is the system's. */
+        public Builder clock(InstantSource clock) {
+            this.clock = requireNonNull(clock, "clock");
+            return this;
+        }
+
+        /**
+         * Returns a job that takes part once it is {@linkplain ScheduledJob#start() started}.
+         *
+         * @throws IllegalStateException if no task is set
+         * @throws InvalidKeyException if the name breaks the grammar of keys
+         * @throws SessionClosedException if the client is closed
+         */
+        public ScheduledJob build(RecipeHost host) {
+            if (task == null) {
+                throw new IllegalStateException(
+                        printable("scheduled job '" + name + "' has no task; call task or asyncTask"));
+            }
+            JobSettings settings =
+                    new JobSettings(missedRuns, tolerance, repeatLostRuns, retries, retryDelay, closeTimeout, clock);
+            return new QueueScheduledJob(host.context(), name, schedule, task, settings);
+        }
+    }
 }

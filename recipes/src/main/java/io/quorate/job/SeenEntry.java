@@ -19,7 +19,12 @@ record SeenEntry(Optional<Entry> entry, Optional<Instant> decidedUntil, long adv
 
     static final SeenEntry NOTHING = new SeenEntry(Optional.empty(), Optional.empty(), 0);
 
-    /** Computes it from the batches of a watch. */
+    /** Returns the record, if the entry has one that this release can read. */
+    Optional<JobRecord> record() {
+        return entry.flatMap(JobRecord::read);
+    }
+
+    /** Computes the seen entry from the batches of a watch. */
     static final class Follower implements Projection<SeenEntry> {
 
         private SeenEntry latest = NOTHING;

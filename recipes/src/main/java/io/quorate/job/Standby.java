@@ -28,6 +28,7 @@ final class Standby {
     private long advances;
     private boolean isBusy;
     private boolean isFailing;
+    private boolean isClosed;
 
     Standby(Job job, BooleanSupplier hasTurn) {
         this.job = job;
@@ -46,9 +47,8 @@ final class Standby {
 
     /** Called when the entry has changed, a turn has ended, or a due time may have come. */
     void look() {
-        Optional<JobRecord> record =
-                job.entry().seen().entry().flatMap(JobRecord::read).filter(JobRecord::hasBegun);
-        if (record.isEmpty() || job.entry().isClosed()) {
+        Optional<JobRecord> record = job.entry().seen().record().filter(JobRecord::hasBegun);
+        if (record.isEmpty() || isClosed) {
             return;
         }
         try {
@@ -73,7 +73,7 @@ final class Standby {
         timer.cancel();
         if (!amended(record).equals(record)) {
             isBusy = true;
-            job.entry()
+            var unused = job.entry()
                     .amend(this::amended)
                     .whenComplete((done, failure) ->
                             job.serialExecutor().execute(() -> resumeAfter(failure == null ? PAUSE : RETRY_DELAY)));
@@ -85,13 +85,13 @@ final class Standby {
     private JobRecord amended(JobRecord record) {
         JobRecord corrected = job.corrections().applyTo(record);
         // An instance that has closed the job must not add due times of a schedule that is no longer deployed.
-        return job.entry().isClosed() || hasTurn.getAsBoolean()
+        return isClosed || hasTurn.getAsBoolean()
                 ? corrected
                 : job.dueTimes().offer(corrected, new Runner(job.instance(), 0), job.now());
     }
 
     private void resumeAfter(Duration delay) {
-        if (!job.entry().isClosed()) {
+        if (!isClosed) {
             timer.set(delay, () -> {
                 isBusy = false;
                 look();
@@ -99,8 +99,9 @@ final class Standby {
         }
     }
 
-    /** Stops the timer. */
+    /** Ends the work. */
     void close() {
+        isClosed = true;
         timer.cancel();
     }
 }

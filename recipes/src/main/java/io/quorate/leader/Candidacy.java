@@ -6,11 +6,9 @@ import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.QuorateException;
 import io.quorate.SessionClosedException;
-import io.quorate.Subscription;
 import io.quorate.TooLargeException;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.lease.Lease.LossCause;
-import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.lease.QueueView;
 import io.quorate.lease.TicketLease;
 import io.quorate.lease.TicketNote;
@@ -18,25 +16,25 @@ import io.quorate.lease.WaitQueue;
 import io.quorate.recipe.Backoff;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.Timer;
 import io.quorate.spi.Session;
 import io.quorate.spi.Ticker;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Brings one candidate into the queue, again after each term. It takes a ticket and waits for the turn. Attempts that
+ * Brings one candidate into the queue, again after each term. It takes a ticket and waits for the grant. Attempts that
  * fail are repeated after growing pauses. The {@link Listener} decides how long the candidate leads, and whether it
  * joins the queue again.
  *
- * <p>Confined to the candidate's serial flow of events, to which it forwards everything that happens on other threads.
+ * <p>Confined to the candidate's serial executor, to which it forwards everything that happens on other threads.
  */
-public final class Candidacy {
+final class Candidacy {
 
-    /** The candidate. Its flow of events makes the calls. */
+    /** The candidate. Its serial executor makes the calls. */
     interface Listener {
 
         /** The candidate leads. It is responsible for the release of the ownership. */
@@ -64,66 +62,63 @@ public final class Candidacy {
     private final String what;
     private final WaitQueue queue;
     private final Backoff backoff;
+    private final Timer pause;
     private final Executor serialExecutor;
     private final Listener listener;
     private final LeadershipObservation observation;
     private volatile @Nullable Attempt current;
-    private Subscription pause = () -> {};
 
     /**
      * Creates a candidacy that has not joined the queue.
      *
-     * @param what the leadership in words, for messages
-     * @param address the address that the candidate announces
-     * @param serialExecutor the candidate's serial flow of events
+     * @param serialExecutor the candidate's serial executor
      */
     Candidacy(
             RecipeContext context,
-            String what,
             String name,
             Key queue,
-            Optional<String> address,
-            SuspensionPolicy policy,
-            Backoff backoff,
+            CandidateSettings settings,
             Executor serialExecutor,
             Listener listener) {
         this.context = context;
-        this.what = what;
-        WaitQueue.Builder builder =
-                WaitQueue.builder(name, queue).description(what).label(LABEL).suspensionPolicy(policy);
-        address.ifPresent(text -> builder.field(TicketNote.ADDRESS, text));
+        this.what = "the leadership of '" + name + "'";
+        WaitQueue.Builder builder = WaitQueue.builder(name, queue)
+                .description(what)
+                .label(LABEL)
+                .suspensionPolicy(settings.suspensionPolicy());
+        settings.address().ifPresent(text -> builder.field(TicketNote.ADDRESS, text));
         this.queue = builder.build(context);
-        this.backoff = backoff;
+        this.backoff = settings.newBackoff();
+        this.pause = new Timer(context, serialExecutor);
         this.serialExecutor = serialExecutor;
         this.listener = listener;
         this.observation = new LeadershipObservation(name, context);
     }
 
-    /** Takes a place at the end of the queue. */
+    /** Takes a ticket at the end of the queue. */
     void enter() {
         Attempt attempt = new Attempt();
         current = attempt;
         attempt.begin();
     }
 
-    /** Takes a place at the end of the queue after a pause. */
+    /** Takes a ticket at the end of the queue after a pause. */
     void enterAfter(Duration delay) {
-        Attempt attempt = new Attempt();
-        current = attempt;
-        repeatAfter(delay, attempt);
+        current = new Attempt();
+        pause.set(delay, this::enter);
     }
 
     /** Leaves the queue. Has no effect on a term. */
     void leave() {
         Attempt left = current;
         current = null;
-        pause.close();
+        pause.cancel();
         if (left != null) {
             left.cancel();
         }
     }
 
-    /** Returns whether the place is taken and others are ahead. Callable by any thread. */
+    /** Returns whether the ticket is in the queue and others are ahead. Callable by any thread. */
     boolean isWaiting() {
         Attempt attempt = current;
         return attempt != null && attempt.isWaiting();
@@ -138,16 +133,6 @@ public final class Candidacy {
     /** Reads the queue. Callable by any thread; the future completes on the event loop. */
     CompletableFuture<QueueView> view() {
         return context.call(queue::list);
-    }
-
-    private void repeatAfter(Duration delay, Attempt attempt) {
-        pause = context.schedule(
-                delay,
-                () -> serialExecutor.execute(() -> {
-                    if (current == attempt) {
-                        enter();
-                    }
-                }));
     }
 
     private void elected(Attempt attempt, TicketLease ownership) {
@@ -198,7 +183,7 @@ public final class Candidacy {
         log.debug("The candidacy for {} failed", what, failure);
         observation.retrying(failure, delay);
         listener.retrying(failure);
-        repeatAfter(delay, attempt);
+        pause.set(delay, this::enter);
     }
 
     /** Returns whether every repetition would fail as well. */
@@ -210,7 +195,7 @@ public final class Candidacy {
                 || CommitFailedException.Reason.PARENT_IS_OWNED.isReasonOf(failure);
     }
 
-    /** One place in the queue, from the request for it to the end of the term. */
+    /** One ticket in the queue, from the request for it to the end of the term. */
     private final class Attempt implements WaitQueue.Observer {
 
         /** Absent during the pause before the attempt. */

@@ -1,34 +1,54 @@
 package io.quorate.leader;
 
+import io.quorate.Key;
 import io.quorate.QuorateException;
+import io.quorate.SessionClosedException;
 import io.quorate.Subscription;
 import io.quorate.TimeoutExceededException;
-import io.quorate.internal.Printable;
+import io.quorate.Watcher;
+import io.quorate.lease.Contender;
 import io.quorate.lease.QueueView;
+import io.quorate.recipe.RecipeHandle;
+import io.quorate.recipe.RecipeHost;
+import io.quorate.recipe.RecipeState;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Competes for the leadership of one name: what a {@link LeaderLatch} and a {@link LeaderElection} have in common.
+ * Competes for the leadership of one name. A {@link LeaderLatch} and a {@link LeaderElection} have these methods in
+ * common.
  *
  * <p>Candidates of one name lead in the order in which they joined the queue. After a term, a candidate joins the queue
- * again at the end, under the next session if necessary.
+ * again at the end, under the next session if necessary. It is {@link RecipeState#ACTIVE} while it waits in the queue
+ * or leads, and {@link RecipeState#JOINING} in between.
  *
  * <p><b>A candidate never stops silently.</b> It repeats an attempt that failed after growing delays, and
- * {@link #state()} shows the failure. If no repetition can help, for example because the credentials were refused, it
- * ends in the state {@link State.Failed} with the cause.
+ * {@link #lastFailure()} shows the failure. If no repetition can help, for example because the credentials were
+ * refused, it ends in the state {@link RecipeState#FAILED}.
  *
  * <p>Safe for use by many threads.
  */
-public interface Candidate extends AutoCloseable {
+public interface Candidate extends RecipeHandle {
 
-    /** Returns the name for which it competes. */
-    String name();
+    /** The key above the queues of all latches and elections. */
+    Key ROOT = Key.of("/leaders");
+
+    /**
+     * Watches the leader without being a candidate. The first candidate in the queue leads, or is about to. Use the
+     * answer for display and for requests to the leader; it proves nothing.
+     *
+     * @throws SessionClosedException if the client is closed
+     */
+    static Watcher<Optional<Contender>> watchLeader(RecipeHost host, String name) {
+        Key queue = host.context().key(ROOT, name);
+        return host.context().watch("leadership", name, queue, new LeaderProjection(queue));
+    }
 
     /**
      * Joins the queue. Returns without waiting; further calls have no effect.
      *
+     * @throws SessionClosedException if the client is closed
      * @throws IllegalStateException if the candidate is closed
      */
     void start();
@@ -41,24 +61,27 @@ public interface Candidate extends AutoCloseable {
     /** Returns the term if this candidate leads at this moment. */
     Optional<Leadership> leadership();
 
-    /** Returns what the candidate is doing. */
-    State state();
+    /** Returns whether this candidate is in the queue and others are ahead. */
+    boolean isWaiting();
 
     /**
-     * Registers a callback for each term of this candidate: for the present one, if there is one, and for each later
+     * Registers a listener for each term of this candidate: for the present one, if there is one, and for each later
      * one. To learn of the end of a term, register on the {@link Leadership}: {@link Leadership#onStop} or
      * {@link Leadership#onLost}.
      *
-     * <p>The callback executor of the client runs the callbacks of a candidate and of its terms, one call at a time.
-     * The state has changed before each call, and may have changed again since. The callbacks of a term come before
-     * those of the next one.
+     * <p>The client's callback executor runs the listeners of a candidate and of its terms, one call at a time. The
+     * state has changed before each call, and may have changed again since. The calls for a term come before those for
+     * the next one.
      *
-     * @return closes to forget the callback
+     * @return closes to remove the listener
      */
-    Subscription onElected(Consumer<? super Leadership> callback);
+    Subscription onElected(Consumer<? super Leadership> listener);
 
-    /** Registers a callback for the state {@link State.Failed}: no repetition can help. */
-    Subscription onFailed(Consumer<? super QuorateException> callback);
+    /** Registers a listener for each failed attempt to join the queue after which the candidate tries again. */
+    Subscription onRetry(Consumer<? super QuorateException> listener);
+
+    /** Registers a listener for a failure to join the queue that no repetition can mend. It runs at most once. */
+    Subscription onFailed(Consumer<? super QuorateException> listener);
 
     /**
      * Returns the leader and the candidates that wait, as one listing of the queue shows them.
@@ -69,81 +92,8 @@ public interface Candidate extends AutoCloseable {
     QueueView view() throws InterruptedException;
 
     /**
-     * Reads the queue as {@link #view()} does, without blocking. The future completes on the callback executor of the
-     * client.
+     * Reads the queue as {@link #view()} does, without blocking. The future completes on the client's callback
+     * executor.
      */
     CompletableFuture<QueueView> viewAsync();
-
-    /**
-     * Leaves the queue and hands over a leadership. Idempotent. The future completes once the next candidate can lead;
-     * it never fails.
-     */
-    CompletableFuture<Void> closeAsync();
-
-    /** Closes as {@link #closeAsync()} does, without waiting for the backend. */
-    @Override
-    void close();
-
-    /** The state of a candidate. */
-    sealed interface State {
-
-        /** It was not started. */
-        record Idle() implements State {}
-
-        /**
-         * It is about to join the queue, or pauses before it tries again.
-         *
-         * @param lastFailure why the last attempt or the last body failed, if one did
-         */
-        record Joining(Optional<Throwable> lastFailure) implements State {
-            @Override
-            public String toString() {
-                return Printable.describe(this);
-            }
-        }
-
-        /** It is in the queue, and others are ahead. */
-        record Waiting() implements State {}
-
-        /**
-         * It leads.
-         *
-         * @param leadership the term
-         */
-        record Leading(Leadership leadership) implements State {}
-
-        /**
-         * The term is about to end: it is lost, or the body was told to stop.
-         *
-         * @param leadership the term, which may be lost already
-         */
-        record Stopping(Leadership leadership) implements State {}
-
-        /**
-         * The election is over, as its {@link LeaderElectionOptions.Requeue} policy says. Only
-         * {@link Candidate#close()} follows.
-         *
-         * @param failure the failure of the last body, if there was one
-         */
-        record Ended(Optional<Throwable> failure) implements State {
-            @Override
-            public String toString() {
-                return Printable.describe(this);
-            }
-        }
-
-        /**
-         * The candidate has given up, because no repetition can help. Only {@link Candidate#close()} follows.
-         *
-         * @param cause why
-         */
-        record Failed(QuorateException cause) implements State {}
-
-        /**
-         * The candidate or its client was closed. Terminal.
-         *
-         * @param clean whether the body had ended before the leadership was handed over
-         */
-        record Closed(boolean clean) implements State {}
-    }
 }

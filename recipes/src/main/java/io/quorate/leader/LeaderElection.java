@@ -1,65 +1,222 @@
 package io.quorate.leader;
 
+import static io.quorate.internal.Printable.printable;
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.InvalidKeyException;
+import io.quorate.Key;
+import io.quorate.SessionClosedException;
+import io.quorate.lease.AsyncLeaseTask;
+import io.quorate.lease.Lease.SuspensionPolicy;
+import io.quorate.lease.LeaseTask;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.RecipeHost;
+import io.quorate.recipe.RecipeState;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A candidate that runs a body of code while it leads.
+ * A candidate that runs a task while it leads.
  *
- * <p>The election tells the body to stop before the proof of leadership ends, by
- * {@link LeaderElectionOptions#stopGrace()}, so that the body can finish while no other candidate leads. After a loss
- * that could not be foreseen, it tells the body at once. The next term begins only after the body of the last one has
- * ended. The {@link LeaderElectionOptions.Requeue} policy decides what follows a term.
+ * <p>The election asks the task to stop before the proof of leadership ends, by the {@linkplain Builder#stopGrace stop
+ * grace}, so that the task can finish while no other candidate leads. After a loss that could not be foreseen, it asks
+ * at once. The {@link Requeue} policy decides what follows a term.
  *
- * <p><b>Order of callbacks</b>, for terms k and k+1: {@code onElected(k)}; {@code onStop} of term k, when the body has
- * to stop; {@code onLost} of term k, if it is lost; {@code onElected(k+1)}, not before the body of term k has ended.
+ * <p>The next term begins only after the task of the last one has ended, or has ignored the request to stop for the
+ * {@linkplain Builder#closeTimeout close timeout}. The election then abandons that task and continues with a new token.
+ * It is {@link RecipeState#DEGRADED} while an abandoned task still runs.
+ *
+ * <p><b>Order of calls</b>, for terms k and k+1: {@code onElected(k)}; {@code onStop} of term k, when the task has to
+ * stop; {@code onLost} of term k, if it is lost; {@code onElected(k+1)}.
  */
 public interface LeaderElection extends Candidate {
 
-    /** The work of a leader during its term. */
-    @FunctionalInterface
-    interface Body {
-
-        /**
-         * Runs during one term, on a thread of its own. Returning ends the term and hands over.
-         *
-         * <p>The thread is interrupted when the election is closed and when the term is about to end, which is before
-         * its loss if that can be foreseen. The body should then return soon. {@link Leadership#shouldStop()} says the
-         * same to a body that polls. Put the guard or the token of the leadership into everything that the body writes.
-         *
-         * @throws Exception a failure, unless the body was told to stop
-         */
-        void lead(Leadership leadership) throws Exception;
-    }
-
-    /** The work of a leader during its term, without a thread of its own. */
-    @FunctionalInterface
-    interface AsyncBody {
-
-        /**
-         * Begins the work of one term. The callback executor of the client calls it, and it must not block there.
-         * {@link Leadership#onStop} reports when the work should end.
-         *
-         * @return completes when nothing is done under the leadership any more, which ends the term and hands over
-         */
-        CompletionStage<?> lead(Leadership leadership);
+    /** Returns a builder for an election. Latches and elections of the same name compete with each other. */
+    static Builder builder(String name) {
+        return new Builder(name);
     }
 
     /**
-     * Stops the body, then leaves the queue. Idempotent.
+     * Stops the task, then leaves the queue. Idempotent.
      *
-     * <p>The candidate keeps its place until the body has ended, so that no other candidate leads while the body still
-     * works. After {@link LeaderElectionOptions#closeGrace()} it hands over all the same, and the state says that the
-     * end was not clean. The future completes once the next candidate can lead; it never fails.
+     * <p>The candidate keeps its ticket until the task has ended, so that no other candidate leads while the task still
+     * works. After the {@linkplain Builder#closeTimeout close timeout} it hands over all the same, and
+     * {@link #lastFailure()} says so. The future completes once the next candidate can lead; it never fails.
      */
     @Override
     CompletableFuture<Void> closeAsync();
 
     /**
-     * Closes as {@link #closeAsync()} does and waits until the body has ended, at most for the grace. A call by the
-     * body itself, on an event loop, or by an interrupted thread does not wait. Neither does a call in a callback if
-     * the body is asynchronous.
+     * Closes as {@link #closeAsync()} does. The future completes as soon as the task has ended or was abandoned, even
+     * while the backend is down. It never fails.
+     *
+     * @return completes with false if the election had to abandon the task
      */
-    @Override
-    void close();
+    CompletableFuture<Boolean> stopAsync();
+
+    /**
+     * Whether an election continues after a term. One that does not continue closes itself, or is
+     * {@link RecipeState#FAILED} if its task has failed.
+     */
+    enum Requeue {
+        /** The election joins the queue again after every term; after each failure of the task with a longer pause. */
+        ALWAYS,
+        /** The election joins the queue again unless the task has failed by itself, or had to be abandoned. */
+        UNTIL_FAILURE,
+        /** The election leads for one term. A term that ends before its task begins does not count. */
+        NEVER
+    }
+
+    /**
+     * Builds elections. Not safe for use by many threads. A setter throws {@link IllegalArgumentException} for a value
+     * out of its range.
+     */
+    final class Builder {
+
+        final String name;
+        String kind = "leader election";
+
+        @Nullable
+        Key queue;
+
+        @Nullable
+        LeaseTask<? super Leadership> task;
+
+        @Nullable
+        AsyncLeaseTask<? super Leadership> asyncTask;
+
+        CandidateSettings settings = CandidateSettings.DEFAULTS;
+        Requeue requeue = Requeue.ALWAYS;
+
+        @Nullable
+        Duration stopGrace;
+
+        Duration closeTimeout = Duration.ofSeconds(10);
+        boolean finishOnClose;
+
+        private Builder(String name) {
+            this.name = requireNonNull(name, "name");
+        }
+
+        /**
+         * Sets the task of each term, which runs on a thread of its own. Returning ends the term and hands over. The
+         * thread is interrupted when {@link Leadership#shouldStop()} turns true.
+         */
+        public Builder task(LeaseTask<? super Leadership> task) {
+            this.task = requireNonNull(task, "task");
+            this.asyncTask = null;
+            return this;
+        }
+
+        /**
+         * Sets a task that needs no thread, in place of a {@link #task}. {@link Leadership#onStop} reports when it has
+         * to stop.
+         */
+        public Builder asyncTask(AsyncLeaseTask<? super Leadership> task) {
+            this.asyncTask = requireNonNull(task, "task");
+            this.task = null;
+            return this;
+        }
+
+        /** Sets whether the election continues after a term; {@link Requeue#ALWAYS} by default. */
+        public Builder requeue(Requeue requeue) {
+            this.requeue = requireNonNull(requeue, "requeue");
+            return this;
+        }
+
+        /**
+         * Sets how long before the end of its proof a task is asked to stop; not negative, and less than a quarter of
+         * the session timeout. The default is a tenth of the session timeout.
+         */
+        public Builder stopGrace(Duration grace) {
+            this.stopGrace = notNegative(grace, "stop grace");
+            return this;
+        }
+
+        /**
+         * Sets how long the election waits for a task that has to stop; not negative, 10 seconds by default. It then
+         * abandons the task and hands over. The timeout applies to {@link LeaderElection#close()}, to
+         * {@link Leadership#stepDown()}, and to the loss of a term.
+         */
+        public Builder closeTimeout(Duration timeout) {
+            this.closeTimeout = notNegative(timeout, "close timeout");
+            return this;
+        }
+
+        /**
+         * Sets whether closing lets a task finish; false by default. Use it for a task that ends by itself. The
+         * election then asks it to stop only after the close timeout, and waits one more second, or the timeout again
+         * if that is shorter.
+         */
+        public Builder finishOnClose(boolean finishOnClose) {
+            this.finishOnClose = finishOnClose;
+            return this;
+        }
+
+        /**
+         * Sets the address at which others can reach this candidate once it leads, such as {@code 10.0.0.7:8080}; 1 to
+         * 255 printable characters. {@link io.quorate.lease.Contender#address()} shows it. By default there is none.
+         */
+        public Builder address(String address) {
+            settings = settings.withAddress(address);
+            return this;
+        }
+
+        /**
+         * Sets what a leadership does while its session has no connection. By default it is held until its proven
+         * deadline.
+         */
+        public Builder suspensionPolicy(SuspensionPolicy policy) {
+            settings = settings.withSuspensionPolicy(policy);
+            return this;
+        }
+
+        /**
+         * Sets the pause after a task has returned or failed, or an attempt to join the queue has failed. Each further
+         * failure doubles it.
+         *
+         * @param first positive; 100 ms by default
+         * @param longest at least the first; 10 seconds by default
+         */
+        public Builder retryDelay(Duration first, Duration longest) {
+            settings = settings.withRetryDelay(first, longest);
+            return this;
+        }
+
+        /**
+         * Makes the election a part of another recipe, which builds it on {@link RecipeContext#forParts()}.
+         *
+         * @param kind the kind of that recipe for messages, such as {@code scheduled job}
+         * @param queue the key of the queue, in place of the one below {@link Candidate#ROOT}
+         */
+        public Builder partOf(String kind, Key queue) {
+            this.kind = requireNonNull(kind, "kind");
+            this.queue = requireNonNull(queue, "queue");
+            return this;
+        }
+
+        /**
+         * Returns an election that competes once it is {@linkplain LeaderElection#start() started}.
+         *
+         * @throws IllegalStateException if no task is set
+         * @throws IllegalArgumentException if the stop grace is too long for the session timeout
+         * @throws InvalidKeyException if the name breaks the grammar of keys
+         * @throws SessionClosedException if the client is closed
+         */
+        public LeaderElection build(RecipeHost host) {
+            if (task == null && asyncTask == null) {
+                throw new IllegalStateException(
+                        printable(kind + " '" + name + "' has no task; call task or asyncTask"));
+            }
+            return new QueueLeaderElection(host.context(), this);
+        }
+
+        private static Duration notNegative(Duration value, String what) {
+            if (requireNonNull(value, what).isNegative()) {
+                throw new IllegalArgumentException("the " + what + " must not be negative, but is " + value);
+            }
+            return value;
+        }
+    }
 }

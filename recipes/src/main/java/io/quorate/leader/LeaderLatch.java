@@ -1,6 +1,12 @@
 package io.quorate.leader;
 
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.InvalidKeyException;
+import io.quorate.SessionClosedException;
 import io.quorate.TimeoutExceededException;
+import io.quorate.lease.Lease.SuspensionPolicy;
+import io.quorate.recipe.RecipeHost;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -9,8 +15,16 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Starting is one round trip, a hand-over one notification. Blocking methods must not be called on an event loop and
  * throw {@link IllegalStateException} there.
+ *
+ * <p>If the client closes, a latch that leads keeps its term until the tasks of the other recipes have stopped. The
+ * term is then lost with the session.
  */
 public interface LeaderLatch extends Candidate {
+
+    /** Returns a builder for a latch. Latches and elections of the same name compete with each other. */
+    static Builder builder(String name) {
+        return new Builder(name);
+    }
 
     /**
      * Waits until this latch leads, as long as it takes.
@@ -43,4 +57,57 @@ public interface LeaderLatch extends Candidate {
      */
     @Override
     CompletableFuture<Void> closeAsync();
+
+    /**
+     * Builds latches. Not safe for use by many threads. A setter throws {@link IllegalArgumentException} for a value
+     * out of its range.
+     */
+    final class Builder {
+
+        private final String name;
+        private CandidateSettings settings = CandidateSettings.DEFAULTS;
+
+        private Builder(String name) {
+            this.name = requireNonNull(name, "name");
+        }
+
+        /**
+         * Sets the address at which others can reach this candidate once it leads, such as {@code 10.0.0.7:8080}; 1 to
+         * 255 printable characters. {@link io.quorate.lease.Contender#address()} shows it. By default there is none.
+         */
+        public Builder address(String address) {
+            settings = settings.withAddress(address);
+            return this;
+        }
+
+        /**
+         * Sets what a leadership does while its session has no connection. By default it is held until its proven
+         * deadline.
+         */
+        public Builder suspensionPolicy(SuspensionPolicy policy) {
+            settings = settings.withSuspensionPolicy(policy);
+            return this;
+        }
+
+        /**
+         * Sets the pause after a failed attempt to join the queue. Each further failure doubles it.
+         *
+         * @param first positive; 100 ms by default
+         * @param longest at least the first; 10 seconds by default
+         */
+        public Builder retryDelay(Duration first, Duration longest) {
+            settings = settings.withRetryDelay(first, longest);
+            return this;
+        }
+
+        /**
+         * Returns a latch that competes once it is {@linkplain LeaderLatch#start() started}.
+         *
+         * @throws InvalidKeyException if the name breaks the grammar of keys
+         * @throws SessionClosedException if the client is closed
+         */
+        public LeaderLatch build(RecipeHost host) {
+            return new QueueLeaderLatch(host.context(), name, settings);
+        }
+    }
 }

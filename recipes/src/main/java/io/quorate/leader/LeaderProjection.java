@@ -8,13 +8,13 @@ import io.quorate.spi.WatchBatch;
 import java.util.Optional;
 
 /** Computes who leads from the tickets of the candidates. */
-public final class LeaderProjection implements Projection<Optional<Contender>> {
+final class LeaderProjection implements Projection<Optional<Contender>> {
 
     private final OrderedTickets<Contender> candidates;
     private Optional<Contender> latest = empty();
 
     /** Creates a projection of a queue without candidates. */
-    public LeaderProjection(Key queue) {
+    LeaderProjection(Key queue) {
         this.candidates = new OrderedTickets<>(queue, Contender::of);
     }
 

@@ -2,6 +2,8 @@ package io.quorate.leader;
 
 import io.quorate.Subscription;
 import io.quorate.lease.Lease;
+import io.quorate.lease.LeaseTask;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * One term of a leader.
@@ -31,8 +33,17 @@ public interface Leadership extends Lease {
      * Gives up this term without closing the candidate, which joins the queue again at the end. It leads again at once
      * if no other candidate waits. Does nothing if the term is over.
      *
-     * <p>A latch hands over in the call. An election tells its body to stop, and hands over when the body has ended, at
-     * the latest after {@link LeaderElectionOptions#closeGrace()}.
+     * <p>A latch hands over in the call. An election asks its task to stop, and hands over when the task has ended, at
+     * the latest after the {@linkplain LeaderElection.Builder#closeTimeout close timeout}.
      */
     void stepDown();
+
+    /**
+     * Runs blocking work on a thread of its own, and interrupts the thread when this term has to stop. Use it in an
+     * asynchronous task or with a latch. The term does not wait for the work.
+     *
+     * @return completes on that thread. It is cancelled if the request to stop comes before the work begins, or if the
+     *     work throws an exception after that request
+     */
+    CompletableFuture<Void> runOnThread(LeaseTask<? super Leadership> task);
 }

@@ -2,144 +2,96 @@ package io.quorate.leader;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.Key;
-import io.quorate.Subscription;
+import io.quorate.TimeoutExceededException;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.lease.AsyncLeaseTask;
 import io.quorate.lease.Lease.LossCause;
+import io.quorate.lease.LeaseTask;
 import io.quorate.lease.TicketLease;
 import io.quorate.recipe.Backoff;
+import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.RecipeState;
+import io.quorate.recipe.Timer;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
  * An election whose leader is the first ticket of a queue.
  *
- * <p>A term has two ends, that of the ownership and that of the body, in either order. The first one brings about the
+ * <p>A term has two ends, that of the ownership and that of the task, in either order. The first one brings about the
  * second one, and after that the next term can follow.
  */
-public final class QueueLeaderElection extends QueueCandidate implements LeaderElection {
+final class QueueLeaderElection extends QueueCandidate implements LeaderElection {
 
     private static final Logger log = EscapingLogger.of(QueueLeaderElection.class);
 
-    /** How long a body that has used up its close grace gets to react to the stop signal. */
-    private static final Duration LAST_GRACE = Duration.ofSeconds(1);
+    /** How long a task that has used up its close timeout gets to react to the request to stop. */
+    private static final Duration LAST_TIMEOUT = Duration.ofSeconds(1);
 
-    private final LeaderElectionOptions options;
+    private final @Nullable LeaseTask<? super Leadership> task;
+    private final @Nullable AsyncLeaseTask<? super Leadership> asyncTask;
+    private final Requeue requeue;
     private final Duration stopGrace;
-    private final BodyRun.Factory bodies;
-
-    /** Whether a body may need the calling thread, be it to begin or to be told to stop. */
-    private final BooleanSupplier isNeeded;
-
+    private final Duration closeTimeout;
+    private final boolean finishOnClose;
+    private final Duration firstDelay;
     private final Backoff pauses;
-    private final CompletableFuture<Void> bodyEnded = new CompletableFuture<>();
+
+    /** Stops the task before its proof ends, and then abandons it. */
+    private final Timer termTimer = newTimer();
+
+    private final Timer closeTimer = newTimer();
+
+    /** Completes once the election is closed and waits for no task: with false if it has abandoned the last one. */
+    private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
+
+    /** The abandoned runs whose tasks have not ended. */
+    private final Queue<Run> hanging = new ConcurrentLinkedQueue<>();
+
     private volatile @Nullable Run current;
-    private boolean leaving;
+    private boolean isLeaving;
 
-    /** The present term and its body. */
+    /** One term and its task. */
     private static final class Run {
-        private final Term term;
-        private final BodyRun body;
-        private Subscription timer = () -> {};
-        private Subscription closeGrace = () -> {};
-        private @Nullable Subscription handOver;
-        private boolean lost;
-        private boolean ended;
-        private boolean abandoned;
-        private @Nullable Throwable failure;
 
-        Run(Term term, BodyRun body) {
+        final Term term;
+        volatile boolean hasBegun;
+        volatile @Nullable Throwable failure;
+        boolean isStopping;
+        boolean isTermOver;
+        boolean isTaskOver;
+
+        Run(Term term) {
             this.term = term;
-            this.body = body;
         }
     }
 
-    /**
-     * Creates an election whose terms are up to a factory of runs.
-     *
-     * @param what the election in words, for messages
-     * @param lead what a term owns in words, for messages
-     * @param isNeeded whether a run may need the calling thread, be it to begin or to be told to stop
-     * @throws IllegalArgumentException if the stop grace is too long for the session timeout
-     */
-    public QueueLeaderElection(
-            RecipeContext context,
-            String what,
-            String lead,
-            String name,
-            Key queue,
-            BodyRun.Factory bodies,
-            BooleanSupplier isNeeded,
-            LeaderElectionOptions options) {
+    QueueLeaderElection(RecipeContext context, Builder builder) {
         super(
                 context,
-                what,
-                lead,
-                name,
-                queue,
-                options.address(),
-                options.suspensionPolicy(),
-                new Backoff(options.retryDelay(), options.maxRetryDelay()));
-        this.options = options;
-        this.bodies = bodies;
-        this.isNeeded = isNeeded;
-        this.stopGrace = stopGrace(options, context.sessionTimeout());
-        this.pauses = new Backoff(options.retryDelay(), options.maxRetryDelay());
+                builder.kind,
+                builder.name,
+                builder.queue != null ? builder.queue : context.key(ROOT, builder.name),
+                builder.settings);
+        this.task = builder.task;
+        this.asyncTask = builder.asyncTask;
+        this.requeue = builder.requeue;
+        this.stopGrace = stopGrace(builder.stopGrace, context.sessionTimeout());
+        this.closeTimeout = builder.closeTimeout;
+        this.finishOnClose = builder.finishOnClose;
+        this.firstDelay = builder.settings.firstDelay();
+        this.pauses = builder.settings.newBackoff();
     }
 
-    private QueueLeaderElection(
-            RecipeContext context,
-            String name,
-            Key queue,
-            BodyRun.Factory bodies,
-            BooleanSupplier isNeeded,
-            LeaderElectionOptions options) {
-        this(
-                context,
-                "leader election '" + name + "'",
-                "the leadership of '" + name + "'",
-                name,
-                queue,
-                bodies,
-                isNeeded,
-                options);
-    }
-
-    /** Returns the election of the given name, whose candidates are in the given queue, with a body that blocks. */
-    public static QueueLeaderElection blocking(
-            RecipeContext context, String name, Key queue, Body body, LeaderElectionOptions options) {
-        requireNonNull(body, "body");
-        return new QueueLeaderElection(
-                context,
-                name,
-                queue,
-                (term, callbacks) -> new BlockingRun(body, term, context.taskExecutor()),
-                () -> false,
-                options);
-    }
-
-    /**
-     * Returns the election of the given name, whose candidates are in the given queue, with a body that does not block.
-     */
-    public static QueueLeaderElection async(
-            RecipeContext context, String name, Key queue, AsyncBody body, LeaderElectionOptions options) {
-        requireNonNull(body, "body");
-        return new QueueLeaderElection(
-                context,
-                name,
-                queue,
-                (term, callbacks) -> new AsyncRun(body, term, callbacks),
-                context.callbackExecutor()::isCurrent,
-                options);
-    }
-
-    private static Duration stopGrace(LeaderElectionOptions options, Duration sessionTimeout) {
-        Duration grace = options.stopGrace().orElse(sessionTimeout.dividedBy(10));
+    private static Duration stopGrace(@Nullable Duration chosen, Duration sessionTimeout) {
+        Duration grace = chosen != null ? chosen : sessionTimeout.dividedBy(10);
         if (grace.compareTo(sessionTimeout.dividedBy(4)) >= 0) {
             throw new IllegalArgumentException("the stop grace must be less than a quarter of the session timeout, "
                     + sessionTimeout + ", but is " + grace);
@@ -148,60 +100,68 @@ public final class QueueLeaderElection extends QueueCandidate implements LeaderE
     }
 
     @Override
-    public CompletableFuture<Void> closeAsync() {
-        closing = true;
-        serialExecutor.execute(this::leave);
-        return closed();
+    protected RecipeState runningState() {
+        RecipeState state = super.runningState();
+        return state == RecipeState.FAILED || hanging.isEmpty() ? state : RecipeState.DEGRADED;
     }
 
     @Override
-    public void close() {
-        closeAsync();
-        Run run = current;
-        if (!context.mayBlock() || isNeeded.getAsBoolean() || (run != null && run.body.isOnBody())) {
-            return;
-        }
-        try {
-            context.awaitForever(() -> bodyEnded.copy());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+    public Optional<Throwable> lastFailure() {
+        return super.lastFailure().or(() -> Optional.ofNullable(hanging.peek()).map(run -> run.failure));
     }
+
+    // ---- a term
 
     @Override
     public void elected(TicketLease ownership) {
-        if (closing) {
-            ownership.closeAsync();
+        Term term = newTerm(ownership);
+        if (isClosed()) {
+            var unused = term.release();
             return;
         }
-        Term term = begin(ownership);
-        Run run = new Run(term, bodies.create(term, callbacks));
+        Run run = new Run(term);
         current = run;
-        tellElected(term);
-        run.body.start(failure -> serialExecutor.execute(() -> bodyEnded(run, failure)));
+        beginTerm(term);
+        var unused = startTask(run).whenComplete((done, thrown) -> {
+            Throwable failure = thrown == null ? null : failureOf(term, thrown);
+            serialExecutor().execute(() -> taskEnded(run, failure));
+        });
         stopInTime(run);
     }
 
-    @Override
-    public void ended(long token, LossCause cause) {
-        Run run = current;
-        if (run == null || run.term.token() != token || run.lost) {
-            return;
+    private CompletableFuture<?> startTask(Run run) {
+        LeaseTask<? super Leadership> blocking = task;
+        if (blocking != null) {
+            return run.term.runOnThread(term -> {
+                run.hasBegun = true;
+                blocking.run(term);
+            });
         }
-        run.lost = true;
-        stop(run);
-        tellEnded(run.term, cause);
-        finishIfOver(run);
+        run.hasBegun = true;
+        return CompletableFuture.completedFuture(run.term)
+                .thenComposeAsync(term -> requireNonNull(asyncTask).run(term), callbacks());
     }
 
-    @Override
-    public void clientClosed() {
-        closeAsync();
+    /** Returns the failure of a task, or {@code null} if the task has only obeyed the request to stop. */
+    private static @Nullable Throwable failureOf(Term term, Throwable thrown) {
+        Throwable cause = Failures.cause(thrown);
+        boolean isCancelled = cause instanceof CancellationException || cause instanceof InterruptedException;
+        return isCancelled && term.shouldStop() ? null : cause;
+    }
+
+    /** Stops the task before its proof ends. Renewals move that moment, so the timer checks it again each time. */
+    private void stopInTime(Run run) {
+        Duration left = run.term.remaining().minus(stopGrace);
+        if (left.isNegative() || left.isZero()) {
+            stop(run);
+        } else {
+            termTimer.set(left, () -> stopInTime(run));
+        }
     }
 
     @Override
     void stepDown(Term term) {
-        serialExecutor.execute(() -> {
+        serialExecutor().execute(() -> {
             Run run = current;
             if (run != null && run.term == term) {
                 stop(run);
@@ -209,152 +169,129 @@ public final class QueueLeaderElection extends QueueCandidate implements LeaderE
         });
     }
 
-    /**
-     * Tells the body to stop before its proof ends. Renewals move that moment, so the flow of events checks it again
-     * each time.
-     */
-    private void stopInTime(Run run) {
-        if (run.lost || run.ended) {
-            return;
-        }
-        Duration left = run.term.remaining().minus(stopGrace);
-        if (left.isNegative() || left.isZero()) {
-            stop(run);
-        } else {
-            run.timer = context.schedule(left, () -> serialExecutor.execute(() -> stopInTime(run)));
-        }
-    }
-
     private void stop(Run run) {
-        run.timer.close();
-        state = new State.Stopping(run.term);
         run.term.stop();
-        run.body.stop();
-        if (run.handOver == null && !run.lost && !run.ended && !leaving) {
-            run.handOver = context.schedule(options.closeGrace(), () -> serialExecutor.execute(() -> handOver(run)));
+        if (!run.isStopping && !run.isTaskOver) {
+            run.isStopping = true;
+            termTimer.set(closeTimeout, () -> abandon(run));
         }
     }
 
-    /**
-     * Ends the term of a body that ignores its stop signal. The candidate joins again only after that body has ended.
-     */
-    private void handOver(Run run) {
-        if (!run.ended && run.term.isHeld()) {
-            warnOfLateBody(run);
-            CompletableFuture<Void> unused = run.term.release();
+    @Override
+    public void ended(long token, LossCause cause) {
+        Run run = current;
+        if (run != null && run.term.token() == token && !run.isTermOver) {
+            run.isTermOver = true;
+            stop(run);
+            endTerm(run.term, cause);
+            finishIfOver(run);
         }
     }
 
-    private void warnOfLateBody(Run run) {
-        log.warn(
-                "The body of {} did not end within {}; its leadership, term {}, is handed over all the same",
-                what,
-                options.closeGrace(),
-                run.term.token());
-    }
-
-    private void bodyEnded(Run run, @Nullable Throwable failure) {
+    private void taskEnded(Run run, @Nullable Throwable failure) {
         if (failure != null) {
-            log.error("The body of {} failed in term {}", what, run.term.token(), failure);
+            log.error("The task of {} failed in term {}", this, run.term.token(), failure);
         }
-        if (run.ended) {
-            // The election did not wait for it any longer.
-            return;
+        if (!hanging.remove(run)) {
+            release(run, failure);
         }
-        run.ended = true;
+    }
+
+    /** Stops waiting for a task that ignores the request to stop. Its guard and token keep it from doing harm. */
+    private void abandon(Run run) {
+        if (!run.isTaskOver) {
+            log.warn(
+                    "The task of {} did not end within {}; term {} ends all the same",
+                    this,
+                    closeTimeout,
+                    run.term.token());
+            run.failure = new TimeoutExceededException(
+                    "stopping the task of " + this + " in term " + run.term.token(),
+                    closeTimeout,
+                    "the task ignored the request to stop");
+            hanging.add(run);
+            release(run, run.failure);
+        }
+    }
+
+    private void release(Run run, @Nullable Throwable failure) {
+        run.isTaskOver = true;
         run.failure = failure;
-        stop(run);
-        // The end of the term follows in the flow of events, unless it came first.
-        run.term.release();
+        termTimer.cancel();
+        run.term.stop();
+        // The serial executor learns of the end of the term next, unless that came first.
+        var unused = run.term.release();
         finishIfOver(run);
     }
 
     private void finishIfOver(Run run) {
-        if (!run.lost || !run.ended || current != run) {
+        if (!run.isTermOver || !run.isTaskOver) {
             return;
         }
         current = null;
-        run.closeGrace.close();
-        if (run.handOver != null) {
-            run.handOver.close();
-        }
-        Optional<Throwable> failure = Optional.ofNullable(run.failure);
-        if (leaving) {
-            finishLeaving(!run.abandoned);
-        } else if (!run.body.wasSkipped() && isLastTerm(failure)) {
-            end(failure);
+        Throwable failure = run.failure;
+        if (isLeaving) {
+            boolean isAbandoned = hanging.contains(run);
+            setLastFailure(isAbandoned ? failure : null);
+            stopped.complete(!isAbandoned);
+        } else if (!run.hasBegun || !isLastTerm(failure)) {
+            setLastFailure(failure);
+            if (failure == null) {
+                pauses.reset();
+            }
+            // Also after a success: a task may return at once, again and again.
+            candidacy.enterAfter(failure == null ? firstDelay : pauses.next());
+        } else if (failure != null) {
+            fail(failure);
         } else {
-            state = new State.Joining(failure);
-            candidacy.enterAfter(pauseAfter(failure));
+            var unused = closeAsync();
         }
     }
 
-    private boolean isLastTerm(Optional<Throwable> failure) {
-        return switch (options.requeue()) {
+    private boolean isLastTerm(@Nullable Throwable failure) {
+        return switch (requeue) {
             case ALWAYS -> false;
-            case UNTIL_FAILURE -> failure.isPresent();
+            case UNTIL_FAILURE -> failure != null;
             case NEVER -> true;
         };
     }
 
-    /**
-     * Returns how long to pause. There is a pause after a success as well: a body may return at once, again and again.
-     */
-    private Duration pauseAfter(Optional<Throwable> failure) {
-        if (failure.isEmpty()) {
-            pauses.reset();
-            return options.retryDelay();
-        }
-        return pauses.next();
+    // ---- closing
+
+    @Override
+    public CompletableFuture<Boolean> stopAsync() {
+        var unused = closeAsync();
+        return stopped.copy();
     }
 
-    private void leave() {
-        if (leaving) {
-            return;
-        }
-        leaving = true;
+    @Override
+    protected CompletableFuture<?> onClose() {
+        isLeaving = true;
         candidacy.leave();
         Run run = current;
         if (run == null) {
-            finishLeaving(true);
-            return;
-        }
-        Duration grace = options.closeGrace();
-        if (run.body.finishesOnClose() && !grace.isZero()) {
-            Duration rest = grace.compareTo(LAST_GRACE) < 0 ? grace : LAST_GRACE;
-            run.closeGrace = context.schedule(grace, () -> serialExecutor.execute(() -> stopWithin(run, rest)));
+            setLastFailure(null);
+            stopped.complete(true);
+        } else if (finishOnClose && !closeTimeout.isZero()) {
+            closeTimer.set(closeTimeout, () -> {
+                stop(run);
+                closeTimer.set(
+                        closeTimeout.compareTo(LAST_TIMEOUT) < 0 ? closeTimeout : LAST_TIMEOUT, () -> abandon(run));
+            });
         } else {
-            stopWithin(run, grace);
-        }
-    }
-
-    private void stopWithin(Run run, Duration grace) {
-        if (current == run) {
             stop(run);
-            run.closeGrace = context.schedule(grace, () -> serialExecutor.execute(() -> giveUpOn(run)));
         }
+        return stopped.thenCompose(inTime -> releaseLastTerm());
     }
 
-    private void giveUpOn(Run run) {
-        if (run.ended) {
-            return;
-        }
-        warnOfLateBody(run);
-        run.ended = true;
-        run.abandoned = true;
-        run.term.release();
-        finishIfOver(run);
-    }
-
-    private void finishLeaving(boolean clean) {
-        finish(clean);
-        bodyEnded.complete(null);
-    }
-
-    /** Closes the election. The future completes when the body has ended, and does not wait for the backend. */
     @Override
-    public CompletableFuture<Void> endWithClient() {
-        CompletableFuture<Void> ignored = closeAsync();
-        return bodyEnded.copy();
+    protected CompletableFuture<?> whenStopped() {
+        return stopped;
+    }
+
+    @Override
+    protected boolean mayWaitInClose() {
+        Run run = current;
+        return super.mayWaitInClose() && (run == null || !run.term.isOnTaskThread());
     }
 }

@@ -2,13 +2,13 @@ package io.quorate.leader;
 
 import static io.quorate.internal.Printable.printable;
 
-import io.quorate.Key;
 import io.quorate.QuorateException;
+import io.quorate.SessionClosedException;
 import io.quorate.TimeoutExceededException;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.TicketLease;
-import io.quorate.recipe.Backoff;
 import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.RecipeState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,29 +16,26 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** A latch whose leader is the first ticket of a queue. */
-public final class QueueLeaderLatch extends QueueCandidate implements LeaderLatch {
+final class QueueLeaderLatch extends QueueCandidate implements LeaderLatch {
 
     private final List<CompletableFuture<Leadership>> waiters = new ArrayList<>();
 
-    /** Creates the latch of the given name, whose candidates are in the given queue. */
-    public QueueLeaderLatch(RecipeContext context, String name, Key queue, LeaderLatchOptions options) {
-        super(
-                context,
-                "leader latch '" + name + "'",
-                "the leadership of '" + name + "'",
-                name,
-                queue,
-                options.address(),
-                options.suspensionPolicy(),
-                new Backoff(options.retryDelay(), options.maxRetryDelay()));
+    /** Completes when the latch is closed and has no term. */
+    private final CompletableFuture<Void> left = new CompletableFuture<>();
+
+    /** Whether the user has closed the latch, as opposed to its client. */
+    private volatile boolean isClosedByUser;
+
+    QueueLeaderLatch(RecipeContext context, String name, CandidateSettings settings) {
+        super(context, "leader latch", name, context.key(ROOT, name), settings);
     }
 
     @Override
     public Leadership await() throws InterruptedException {
-        context.ensureNotInEventLoop();
+        context().ensureNotInEventLoop();
         CompletableFuture<Leadership> waiter = newWaiter();
         try {
-            return context.awaitForever(() -> waiter);
+            return context().awaitForever(() -> waiter);
         } finally {
             forget(waiter);
         }
@@ -46,13 +43,15 @@ public final class QueueLeaderLatch extends QueueCandidate implements LeaderLatc
 
     @Override
     public Leadership await(Duration atMost) throws InterruptedException {
-        context.ensureNotInEventLoop();
+        context().ensureNotInEventLoop();
         CompletableFuture<Leadership> waiter = newWaiter();
         try {
-            return context.await(
-                    atMost,
-                    () -> waiter,
-                    () -> new TimeoutExceededException("waiting for " + lead, atMost, candidacy.whyNotYet()));
+            String what = "waiting for the leadership of '" + name() + "'";
+            return context()
+                    .await(
+                            atMost,
+                            () -> waiter,
+                            () -> new TimeoutExceededException(what, atMost, candidacy.whyNotYet()));
         } finally {
             forget(waiter);
         }
@@ -61,62 +60,40 @@ public final class QueueLeaderLatch extends QueueCandidate implements LeaderLatc
     @Override
     public CompletableFuture<Leadership> awaitAsync() {
         CompletableFuture<Leadership> waiter = newWaiter();
-        CompletableFuture<Leadership> result = context.onCallbackExecutor(waiter);
-        result.whenComplete((leadership, failure) -> forget(waiter));
+        CompletableFuture<Leadership> result = context().onCallbackExecutor(waiter);
+        var unused = result.whenComplete((leadership, failure) -> forget(waiter));
         return result;
     }
 
     @Override
     public Optional<Leadership> leadership() {
-        return closing ? Optional.empty() : super.leadership();
-    }
-
-    @Override
-    public State state() {
-        return closing ? new State.Closed(true) : super.state();
-    }
-
-    @Override
-    public CompletableFuture<Void> closeAsync() {
-        closing = true;
-        if (state instanceof State.Leading leading) {
-            // In the call, because another thread may be busy with the flow of events.
-            leading.leadership().stepDown();
-        }
-        serialExecutor.execute(this::leave);
-        return closed();
-    }
-
-    @Override
-    public void close() {
-        closeAsync();
+        return isClosedByUser ? Optional.empty() : super.leadership();
     }
 
     @Override
     void stepDown(Term term) {
-        CompletableFuture<Void> unused = term.release();
+        var unused = term.release();
     }
 
     @Override
     public void elected(TicketLease ownership) {
-        Term term = begin(ownership);
-        if (closing) {
-            // The flow of events leaves next, and gives this term back. No callback has learned of it.
-            return;
+        Term term = newTerm(ownership);
+        if (isClosedByUser || isClosed()) {
+            stepDown(term);
+        } else {
+            beginTerm(term);
+            takeWaiters().forEach(waiter -> waiter.complete(term));
         }
-        tellElected(term);
-        List.copyOf(waiters).forEach(waiter -> waiter.complete(term));
-        waiters.clear();
     }
 
     @Override
     public void ended(long token, LossCause cause) {
-        if (state instanceof State.Leading leading
-                && leading.leadership() instanceof Term term
-                && term.token() == token) {
-            state = new State.Joining(Optional.empty());
-            tellEnded(term, cause);
-            if (!closing) {
+        Term term = term();
+        if (term != null && term.token() == token) {
+            endTerm(term, cause);
+            if (isClosedByUser || isClosed()) {
+                left.complete(null);
+            } else {
                 candidacy.enter();
             }
         }
@@ -125,79 +102,71 @@ public final class QueueLeaderLatch extends QueueCandidate implements LeaderLatc
     @Override
     public void failed(QuorateException cause) {
         super.failed(cause);
-        failWaiters(failedException(cause));
+        takeWaiters().forEach(this::admit);
     }
 
+    /** Ends the term in the call, because another thread may be busy with the serial executor. */
     @Override
-    public void clientClosed() {
-        closing = true;
-        leave();
-    }
-
-    /**
-     * A candidate that pauses, or waits for a session, would not learn of the end. A leader learns of it as of any
-     * loss.
-     */
-    @Override
-    CompletableFuture<Void> endWithClient() {
-        serialExecutor.execute(() -> {
-            if (!(state instanceof State.Leading)) {
-                clientClosed();
-            }
-        });
-        return CompletableFuture.completedFuture(null);
-    }
-
-    private void leave() {
-        if (state instanceof State.Closed) {
-            return;
+    protected void beforeClose() {
+        isClosedByUser = true;
+        Term term = term();
+        if (term != null) {
+            stepDown(term);
         }
+    }
+
+    @Override
+    protected CompletableFuture<?> onClose() {
         candidacy.leave();
-        CompletableFuture<Void> unused = releaseLast();
-        // The flow of events has the end of the term by now, unless another thread has noticed a loss at this moment.
-        serialExecutor.execute(() -> {
-            if (state instanceof State.Leading leading) {
-                ended(leading.leadership().token(), LossCause.RELEASED);
-            }
-            finish(true);
-            failWaiters(closedException());
-        });
+        setLastFailure(null);
+        takeWaiters().forEach(this::admit);
+        Term term = term();
+        if (term == null) {
+            left.complete(null);
+        } else if (isClosedByUser) {
+            stepDown(term);
+        }
+        // If only the client is closing, the tasks of its other recipes may still rely on the term.
+        return left.thenCompose(done -> releaseLastTerm());
     }
 
     private CompletableFuture<Leadership> newWaiter() {
         CompletableFuture<Leadership> waiter = new CompletableFuture<>();
-        serialExecutor.execute(() -> admit(waiter));
+        serialExecutor().execute(() -> admit(waiter));
         return waiter;
     }
 
+    /** Completes a waiter if there is a term or will never be one, and keeps it otherwise. */
     private void admit(CompletableFuture<Leadership> waiter) {
-        if (closing) {
-            waiter.completeExceptionally(closedException());
-        } else if (state instanceof State.Failed failed) {
-            waiter.completeExceptionally(failedException(failed.cause()));
-        } else if (state instanceof State.Idle) {
-            waiter.completeExceptionally(
-                    new IllegalStateException(printable(what + " is not started; start it first")));
-        } else if (state instanceof State.Leading leading
-                && leading.leadership().isHeld()) {
-            waiter.complete(leading.leadership());
-        } else {
-            waiters.add(waiter);
+        try {
+            ensureCompeting();
+            leadership().ifPresentOrElse(waiter::complete, () -> waiters.add(waiter));
+        } catch (SessionClosedException | IllegalStateException e) {
+            waiter.completeExceptionally(e);
+        }
+    }
+
+    private void ensureCompeting() {
+        ensureOpen();
+        RecipeState state = state();
+        if (state == RecipeState.NEW) {
+            throw new IllegalStateException(this + " is not started; start it first");
+        }
+        Throwable cause = lastFailure().orElse(null);
+        if (state == RecipeState.FAILED && cause != null) {
+            throw new IllegalStateException(
+                    printable(this + " has given up: " + cause.getMessage() + "; remove the cause and create another"),
+                    cause);
         }
     }
 
     private void forget(CompletableFuture<Leadership> waiter) {
-        serialExecutor.execute(() -> waiters.removeIf(other -> other == waiter));
+        serialExecutor().execute(() -> waiters.remove(waiter));
     }
 
-    private void failWaiters(RuntimeException cause) {
-        List.copyOf(waiters).forEach(waiter -> waiter.completeExceptionally(cause));
+    private List<CompletableFuture<Leadership>> takeWaiters() {
+        List<CompletableFuture<Leadership>> all = List.copyOf(waiters);
         waiters.clear();
-    }
-
-    private IllegalStateException failedException(QuorateException cause) {
-        return new IllegalStateException(
-                printable(what + " has given up: " + cause.getMessage() + "; remove the cause and create another"),
-                cause);
+        return all;
     }
 }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.Subscription;
 import io.quorate.lease.ForwardingLease;
+import io.quorate.lease.LeaseTask;
 import io.quorate.lease.TicketLease;
 import io.quorate.recipe.Listeners;
 import java.util.concurrent.CompletableFuture;
@@ -11,11 +12,12 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /** An ownership as a leader sees it. */
-public class Term extends ForwardingLease implements Leadership {
+final class Term extends ForwardingLease implements Leadership {
 
     private final TicketLease ownership;
     private final Listeners<Long> stop;
     private final Listeners<LossCause> loss;
+    private final TaskThreads threads;
     private final Consumer<Term> stepDown;
 
     /**
@@ -23,31 +25,30 @@ public class Term extends ForwardingLease implements Leadership {
      *
      * @param what the candidate in words, for the log
      * @param callbacks the serial executor of the candidate's callbacks
+     * @param tasks gives each blocking task a thread
      * @param stepDown gives up a term of the candidate
      */
-    Term(TicketLease ownership, String what, Executor callbacks, Consumer<Term> stepDown) {
+    Term(TicketLease ownership, String what, Executor callbacks, Executor tasks, Consumer<Term> stepDown) {
         super(what, ownership);
         this.ownership = ownership;
         this.stop = new Listeners<>(what, callbacks);
         this.loss = new Listeners<>(what, callbacks);
+        this.threads = new TaskThreads(tasks);
         this.stepDown = stepDown;
     }
 
-    /** Creates another view of a term, which ends with it. */
-    protected Term(Term other) {
-        super(other.description(), other.ownership);
-        this.ownership = other.ownership;
-        this.stop = other.stop;
-        this.loss = other.loss;
-        this.stepDown = view -> other.stepDown();
-    }
-
-    /** Tells everything that works under this term to stop. */
+    /** Asks everything that works under this term to stop. */
     void stop() {
         stop.complete(token());
+        threads.stop();
     }
 
-    /** Tells that the term is over. The ownership has ended before. */
+    /** Returns whether the calling thread runs a task of this term. */
+    boolean isOnTaskThread() {
+        return threads.isCurrent();
+    }
+
+    /** Reports that the term is over. The ownership has ended before. */
     void ended(LossCause cause) {
         stop();
         if (cause != LossCause.RELEASED) {
@@ -55,7 +56,7 @@ public class Term extends ForwardingLease implements Leadership {
         }
     }
 
-    /** Gives the leadership back; see {@link TicketLease#closeAsync()}. */
+    /** Releases the leadership. The future completes when the ticket is gone. */
     CompletableFuture<Void> release() {
         return ownership.closeAsync();
     }
@@ -74,6 +75,11 @@ public class Term extends ForwardingLease implements Leadership {
     @Override
     public void stepDown() {
         stepDown.accept(this);
+    }
+
+    @Override
+    public CompletableFuture<Void> runOnThread(LeaseTask<? super Leadership> task) {
+        return threads.run(requireNonNull(task, "task"), this);
     }
 
     @Override

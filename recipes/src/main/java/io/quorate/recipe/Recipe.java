@@ -60,6 +60,12 @@ public abstract class Recipe implements RecipeHandle {
     protected abstract void onStart();
 
     /**
+     * Does what must have happened when {@link #close()} or {@link #closeAsync()} returns; nothing by default. Each
+     * call of those methods runs it on the calling thread, before {@link #onClose()}. A closing client does not run it.
+     */
+    protected void beforeClose() {}
+
+    /**
      * Ends the work and removes the recipe's entries. The serial executor calls it once, also if the recipe never
      * started. The timers are cancelled after the returned future has completed.
      *
@@ -189,12 +195,14 @@ public abstract class Recipe implements RecipeHandle {
 
     @Override
     public final CompletableFuture<Void> closeAsync() {
+        beforeClose();
         closeOnce();
         return closed.copy();
     }
 
     @Override
     public final void close() {
+        beforeClose();
         closeOnce();
         if (!stopped.isDone() && mayWaitInClose()) {
             try {

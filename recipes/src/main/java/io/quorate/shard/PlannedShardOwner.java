@@ -7,11 +7,7 @@ import io.quorate.Bytes;
 import io.quorate.QuorateException;
 import io.quorate.Subscription;
 import io.quorate.internal.EscapingLogger;
-import io.quorate.leader.AsyncRun;
-import io.quorate.leader.BlockingRun;
-import io.quorate.leader.BodyRun;
-import io.quorate.leader.LeaderElectionOptions;
-import io.quorate.leader.QueueLeaderElection;
+import io.quorate.leader.LeaderElection;
 import io.quorate.recipe.PersistentTicket;
 import io.quorate.recipe.PersistentWatch;
 import io.quorate.recipe.RecipeContext;
@@ -45,13 +41,11 @@ public final class PlannedShardOwner implements ShardOwner, PersistentWatch.List
     private static final String MEMBER = "m";
 
     private final RecipeContext context;
-    private final RecipeContext clientOfParts;
     private final String name;
     private final String what;
     private final int shards;
     private final ShardKeys keys;
     private final ShardOptions options;
-    private final LeaderElectionOptions electionOptions;
     private final BooleanSupplier isNeeded;
     private final SerialExecutor serialExecutor;
     private final PersistentWatch feed;
@@ -95,13 +89,11 @@ public final class PlannedShardOwner implements ShardOwner, PersistentWatch.List
                     "the number of shards of '" + name + "' must be 1 to " + MAX_SHARDS + ", but is " + shards));
         }
         this.context = context;
-        this.clientOfParts = context.forParts();
         this.name = name;
         this.what = "owner of shards of '" + name + "'";
         this.shards = shards;
         this.keys = keys;
         this.options = options;
-        this.electionOptions = electionOptions(options);
         this.isNeeded = isNeeded;
         this.serialExecutor = new SerialExecutor(what, Runnable::run);
         this.feed = new PersistentWatch(context, serialExecutor, keys.root(), Watch.Scope.SUBTREE, this);
@@ -125,7 +117,7 @@ public final class PlannedShardOwner implements ShardOwner, PersistentWatch.List
             Body body,
             ShardOptions options) {
         requireNonNull(body, "body");
-        Bodies bodies = (shard, callbacks) -> new BlockingRun(term -> body.serve(shard), shard, context.taskExecutor());
+        Bodies bodies = Bodies.blocking(body);
         return new PlannedShardOwner(context, name, shards, keys, loads, bodies, () -> false, options);
     }
 
@@ -139,7 +131,7 @@ public final class PlannedShardOwner implements ShardOwner, PersistentWatch.List
             AsyncBody body,
             ShardOptions options) {
         requireNonNull(body, "body");
-        Bodies bodies = (shard, callbacks) -> new AsyncRun(term -> body.serve(shard), shard, callbacks);
+        Bodies bodies = Bodies.async(body);
         return new PlannedShardOwner(
                 context, name, shards, keys, loads, bodies, context.callbackExecutor()::isCurrent, options);
     }
@@ -334,16 +326,12 @@ public final class PlannedShardOwner implements ShardOwner, PersistentWatch.List
                 }));
     }
 
-    private QueueLeaderElection newElection(int index, BodyRun.Factory factory) {
-        String shard = "shard " + index + " of '" + name + "'";
-        return new QueueLeaderElection(
-                clientOfParts, shard, shard, name, keys.owners(index), factory, isNeeded, electionOptions);
-    }
-
-    private static LeaderElectionOptions electionOptions(ShardOptions options) {
-        LeaderElectionOptions.Builder election = LeaderElectionOptions.builder().closeGrace(options.closeGrace());
+    private LeaderElection.Builder newElection(int index) {
+        LeaderElection.Builder election = LeaderElection.builder(name)
+                .partOf("shard " + index + " of", keys.owners(index))
+                .closeTimeout(options.closeGrace());
         options.address().ifPresent(election::address);
-        return election.build();
+        return election;
     }
 
     // ---- the end

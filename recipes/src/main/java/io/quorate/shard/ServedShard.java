@@ -1,12 +1,11 @@
 package io.quorate.shard;
 
 import io.quorate.QuorateException;
-import io.quorate.leader.BodyRun;
-import io.quorate.leader.Candidate;
-import io.quorate.leader.QueueLeaderElection;
-import io.quorate.leader.Term;
+import io.quorate.leader.LeaderElection;
+import io.quorate.leader.Leadership;
 import io.quorate.lease.Lease;
 import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.RecipeState;
 import io.quorate.recipe.Timer;
 import java.time.Duration;
 import java.util.Optional;
@@ -32,14 +31,17 @@ final class ServedShard {
 
     private final int index;
     private final Context service;
-    private final QueueLeaderElection election;
+    private final LeaderElection election;
     private final Timer timer;
     private boolean leaving;
-    private volatile @Nullable Run current;
+    private boolean isBlocking;
+    private @Nullable ShardTerm running;
+    private volatile @Nullable ShardTerm current;
+    private volatile @Nullable Thread thread;
 
-    /** Makes the election for a shard, whose bodies are those of a factory. */
+    /** Prepares the election for a shard. */
     interface Elections {
-        QueueLeaderElection create(int index, BodyRun.Factory factory);
+        LeaderElection.Builder create(int index);
     }
 
     /**
@@ -61,77 +63,55 @@ final class ServedShard {
         this.index = index;
         this.service = service;
         this.timer = new Timer(service.context(), service.serialExecutor());
-        this.election = service.elections().create(index, this::newRun);
+        this.election = service.bodies()
+                .addTo(service.elections().create(index), this::began, this::ended)
+                .build(service.context().forParts());
     }
 
-    private BodyRun newRun(Term term, Executor callbacks) {
+    /** Called on the thread of a task before it runs. */
+    private ShardTerm began(Leadership term) {
         ShardTerm shard = new ShardTerm(term, index);
-        Run run = new Run(shard, service.bodies().create(shard, callbacks));
-        current = run;
-        return run;
+        current = shard;
+        thread = Thread.currentThread();
+        service.serialExecutor().execute(() -> {
+            running = shard;
+            isBlocking = false;
+            service.failures().began(index);
+        });
+        term.onStop(() -> stopping(shard));
+        term.onLost(cause -> stopping(shard));
+        return shard;
     }
 
-    /** Passes the calls of the election on to a body, and reports them to the flow of the owner. */
-    private final class Run implements BodyRun {
+    private void stopping(ShardTerm shard) {
+        service.serialExecutor().execute(() -> {
+            if (running == shard && (!leaving || shard.state() == Lease.State.LOST)) {
+                timer.set(OVERDUE, () -> overdue(shard));
+            }
+        });
+    }
 
-        private final ShardTerm shard;
-        private final BodyRun body;
-        private boolean hasEnded;
-        private boolean isBlocking;
-
-        Run(ShardTerm shard, BodyRun body) {
-            this.shard = shard;
-            this.body = body;
-        }
-
-        @Override
-        public void start(End end) {
-            service.serialExecutor().execute(() -> service.failures().began(index));
-            body.start(failure -> {
-                boolean byItself = !shard.shouldStop();
-                service.serialExecutor().execute(() -> ended(byItself, failure));
-                end.ended(failure);
-            });
-        }
-
-        /** The election calls this again when the term is lost. */
-        @Override
-        public void stop() {
-            body.stop();
-            service.serialExecutor().execute(() -> {
-                if (!hasEnded && (!leaving || isLost())) {
-                    timer.set(OVERDUE, this::overdue);
-                }
-            });
-        }
-
-        @Override
-        public boolean isOnBody() {
-            return body.isOnBody();
-        }
-
-        private boolean isLost() {
-            return shard.state() == Lease.State.LOST;
-        }
-
-        private void ended(boolean byItself, @Nullable Throwable failure) {
-            hasEnded = true;
+    private void ended(ShardTerm shard, @Nullable Throwable failure) {
+        boolean byItself = !shard.shouldStop();
+        thread = null;
+        service.serialExecutor().execute(() -> {
+            running = null;
             timer.cancel();
             if (byItself && failure != null) {
                 service.failures().failed(index, failure);
             } else if (byItself || isBlocking) {
                 service.failures().forget(index);
             }
-        }
+        });
+    }
 
-        private void overdue() {
-            if (isLost()) {
-                isBlocking = true;
-                String message = "the body of shard " + index + " still runs, although its ownership was lost";
-                service.failures().blocked(index, new IllegalStateException(message));
-            }
-            service.replace().accept(ServedShard.this);
+    private void overdue(ShardTerm shard) {
+        if (shard.state() == Lease.State.LOST) {
+            isBlocking = true;
+            String message = "the body of shard " + index + " still runs, although its ownership was lost";
+            service.failures().blocked(index, new IllegalStateException(message));
         }
+        service.replace().accept(this);
     }
 
     int index() {
@@ -140,7 +120,8 @@ final class ServedShard {
 
     /** Stands for the shard. */
     void start() {
-        election.onRefused(cause -> service.serialExecutor().execute(() -> refused(cause)));
+        election.onRetry(cause -> service.serialExecutor().execute(() -> refused(cause)));
+        election.onFailed(cause -> service.serialExecutor().execute(() -> refused(cause)));
         election.start();
     }
 
@@ -148,7 +129,7 @@ final class ServedShard {
         if (leaving) {
             return;
         }
-        if (election.state() instanceof Candidate.State.Failed) {
+        if (election.state() == RecipeState.FAILED) {
             service.failures().blocked(index, cause);
             timer.set(RETRY_DELAY, () -> service.replace().accept(this));
         } else if (service.isConnected().getAsBoolean()) {
@@ -158,14 +139,12 @@ final class ServedShard {
 
     /** Returns the shard if this instance owns it at this moment. */
     Optional<Shard> owned() {
-        Run run = current;
-        return run != null && run.shard.isHeld() ? Optional.of(run.shard) : Optional.empty();
+        return Optional.<Shard>ofNullable(current).filter(Shard::isHeld);
     }
 
     /** Returns whether the calling thread runs the body. */
     boolean isOnBody() {
-        Run run = current;
-        return run != null && run.isOnBody();
+        return thread == Thread.currentThread();
     }
 
     boolean isLeaving() {
@@ -185,12 +164,12 @@ final class ServedShard {
     }
 
     /** Returns a future of the end of the body, which does not wait for the backend. Called after {@link #leave()}. */
-    CompletableFuture<Void> ended() {
-        return election.endWithClient();
+    CompletableFuture<?> ended() {
+        return election.stopAsync();
     }
 
     /** Returns whether the shard was handed over although its body had not ended. */
     boolean wasForced() {
-        return election.state() instanceof Candidate.State.Closed closed && !closed.clean();
+        return !election.stopAsync().getNow(true);
     }
 }

@@ -1,6 +1,6 @@
 package io.quorate.shard;
 
-import io.quorate.leader.LeaderElectionOptions;
+import io.quorate.leader.LeaderElection;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -35,7 +35,7 @@ public final class ShardOptions {
         this.closeGrace = from.closeGrace;
         this.failurePause = from.failurePause;
         // An owner announces its address as a candidate for leadership does, whose options check it.
-        address.ifPresent(text -> LeaderElectionOptions.builder().address(text).build());
+        address.ifPresent(text -> LeaderElection.builder("").address(text));
         if (weight < 1 || weight > MAX_WEIGHT) {
             throw new IllegalArgumentException("the weight must be 1 to " + MAX_WEIGHT + ", but is " + weight);
         }

@@ -1,14 +1,15 @@
 package io.quorate.shard;
 
-import io.quorate.leader.Term;
+import io.quorate.leader.ForwardingLeadership;
+import io.quorate.leader.Leadership;
 
 /** The term of an owner, as the body of its shard sees it. */
-final class ShardTerm extends Term implements Shard {
+final class ShardTerm extends ForwardingLeadership implements Shard {
 
     private final int index;
 
-    ShardTerm(Term term, int index) {
-        super(term);
+    ShardTerm(Leadership term, int index) {
+        super("shard " + index, term);
         this.index = index;
     }
 

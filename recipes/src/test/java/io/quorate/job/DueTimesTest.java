@@ -23,11 +23,15 @@ final class DueTimesTest {
     private static final Instant NOON = Instant.parse("2026-01-01T12:00:00Z");
     private static final Schedule EACH_MINUTE = Schedule.every(Duration.ofMinutes(1));
 
-    private final JobOptions options = JobOptions.builder()
-            .missedRuns(JobOptions.MissedRuns.ALL)
-            .repeatLostRuns(true)
-            .build();
-    private final DueTimes dueTimes = new DueTimes(new DeployedSchedule(EACH_MINUTE), options);
+    private final JobSettings settings = new JobSettings(
+            ScheduledJob.MissedRuns.ALL,
+            Duration.ofMinutes(5),
+            true,
+            0,
+            Duration.ofSeconds(1),
+            Duration.ofSeconds(10),
+            () -> NOON);
+    private final DueTimes dueTimes = new DueTimes(new DeployedSchedule(EACH_MINUTE), settings);
 
     private static Instant minute(int minute) {
         return NOON.plus(Duration.ofMinutes(minute));
@@ -80,7 +84,7 @@ final class DueTimesTest {
 
     @Test
     void scheduleThatDoesNotAdvanceIsRefused() {
-        DueTimes stuck = new DueTimes(new DeployedSchedule(Optional::of), options);
+        DueTimes stuck = new DueTimes(new DeployedSchedule(Optional::of), settings);
 
         assertThatThrownBy(() -> stuck.claim(JobRecord.beginningAt(NOON), new Runner("a", 1), minute(1)))
                 .isInstanceOf(IllegalStateException.class)
@@ -124,12 +128,12 @@ final class DueTimesTest {
         Decision claim = dueTimes.claim(JobRecord.beginningAt(NOON), new Runner("a", 1), minute(1));
         Run run = claim.run().orElseThrow();
 
-        assertThat(new Corrections(options)
+        assertThat(new Corrections(settings)
                         .takenBack(claim.record(), run.token(), false)
                         .overdue())
                 .containsExactly(minute(1));
         JobRecord created = JobRecord.beginningAt(minute(1));
-        assertThat(new Corrections(options).takenBack(created, run.token(), false))
+        assertThat(new Corrections(settings).takenBack(created, run.token(), false))
                 .isEqualTo(created);
     }
 }

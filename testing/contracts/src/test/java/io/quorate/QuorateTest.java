@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.leader.LeaderElection;
-import io.quorate.leader.LeaderElectionOptions;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.leader.Leadership;
 import io.quorate.lease.LockLease;
@@ -78,8 +77,7 @@ final class QuorateTest {
 
         for (ThrowingCallable call : List.<ThrowingCallable>of(
                 () -> client.leaderElection("a", null),
-                () -> client.leaderElectionAsync(
-                        "a", null, LeaderElectionOptions.builder().build()),
+                () -> LeaderElection.builder("a").asyncTask(null).build(client),
                 () -> latch.onElected(null),
                 () -> latch.onFailed(null),
                 () -> client.circuitBreaker("a").onChange(null),

@@ -2,7 +2,6 @@ package io.quorate.embedded.process;
 
 import io.quorate.Quorate;
 import io.quorate.leader.LeaderLatch;
-import io.quorate.leader.LeaderLatchOptions;
 import io.quorate.leader.Leadership;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
@@ -26,12 +25,9 @@ final class Candidate {
     }
 
     void stand() {
-        LeaderLatch made = quorate.leaderLatch(
-                NAME,
-                LeaderLatchOptions.builder()
-                        .retryDelay(Duration.ofMillis(50))
-                        .maxRetryDelay(Duration.ofSeconds(1))
-                        .build());
+        LeaderLatch made = LeaderLatch.builder(NAME)
+                .retryDelay(Duration.ofMillis(50), Duration.ofSeconds(1))
+                .build(quorate);
         made.onElected(this::elected);
         made.onFailed(cause -> output.accept("! failed " + cause));
         latch = made;

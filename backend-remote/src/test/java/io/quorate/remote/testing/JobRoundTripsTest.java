@@ -6,11 +6,9 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
-import io.quorate.job.JobOptions;
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
 import io.quorate.job.testing.ManualClock;
-import io.quorate.leader.Candidate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.BlockingQueue;
@@ -78,15 +76,14 @@ class JobRoundTripsTest {
     }
 
     private ScheduledJob job(Quorate client) {
-        return client.scheduledJobAsync(
-                "report",
-                Schedule.every(Duration.ofMinutes(1)),
-                run -> {
+        return ScheduledJob.builder("report", Schedule.every(Duration.ofMinutes(1)))
+                .asyncTask(run -> {
                     Run begun = new Run(run.token(), new CompletableFuture<>());
                     runs.add(begun);
                     return begun.end;
-                },
-                JobOptions.builder().clock(clock).build());
+                })
+                .clock(clock)
+                .build(client);
     }
 
     private Run take() throws InterruptedException {
@@ -94,11 +91,11 @@ class JobRoundTripsTest {
     }
 
     private static void awaitTurn(ScheduledJob job, long after) {
-        await().until(() -> job.state() instanceof Candidate.State.Leading leading
-                && leading.leadership().token() > after);
+        await().until(() ->
+                job.leadership().filter(term -> term.token() > after).isPresent());
     }
 
     private static void awaitWaiting(ScheduledJob job) {
-        await().until(() -> job.state() instanceof Candidate.State.Waiting);
+        await().until(() -> job.isWaiting());
     }
 }

@@ -6,7 +6,6 @@ import io.quorate.Subscription;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreakerOptions;
 import io.quorate.config.ConfigUpdate;
-import io.quorate.job.JobOptions;
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
 import io.quorate.lease.LockLease;
@@ -62,18 +61,13 @@ final class BusyShop implements AutoCloseable {
     }
 
     private static void startJobs(Quorate instance) {
-        JobOptions options = JobOptions.builder().build();
-        instance.scheduledJobAsync(
-                        "reports/hourly",
-                        Schedule.every(Duration.ofHours(1)),
-                        run -> CompletableFuture.completedFuture(null),
-                        options)
+        ScheduledJob.builder("reports/hourly", Schedule.every(Duration.ofHours(1)))
+                .asyncTask(run -> CompletableFuture.completedFuture(null))
+                .build(instance)
                 .start();
-        ScheduledJob prices = instance.scheduledJobAsync(
-                "prices/import",
-                Schedule.every(Duration.ofMinutes(10)),
-                run -> CompletableFuture.failedFuture(new IOException("the supplier does not answer")),
-                options);
+        ScheduledJob prices = ScheduledJob.builder("prices/import", Schedule.every(Duration.ofMinutes(10)))
+                .asyncTask(run -> CompletableFuture.failedFuture(new IOException("the supplier does not answer")))
+                .build(instance);
         prices.start();
         CompletableFuture<Void> unused = prices.runNowAsync();
     }

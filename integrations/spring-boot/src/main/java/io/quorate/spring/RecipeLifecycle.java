@@ -7,7 +7,7 @@ import io.quorate.job.JobRun;
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
 import io.quorate.leader.Candidate;
-import io.quorate.leader.LeaderElectionOptions;
+import io.quorate.leader.LeaderElection;
 import io.quorate.shard.ShardOwner;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -40,8 +40,7 @@ import org.springframework.util.ReflectionUtils;
 final class RecipeLifecycle implements SmartLifecycle {
 
     /** How long an interrupted {@link LeaderOnly} method may take to end before another instance leads. */
-    private static final LeaderElectionOptions LEADER_ONLY =
-            LeaderElectionOptions.builder().closeGrace(Duration.ofSeconds(5)).build();
+    private static final Duration LEADER_ONLY_TIMEOUT = Duration.ofSeconds(5);
 
     private final Quorate quorate;
     private final ConfigurableListableBeanFactory beans;
@@ -90,7 +89,10 @@ final class RecipeLifecycle implements SmartLifecycle {
             if (bean.isPresent()) {
                 bean.get().onElected(work::follow);
             } else {
-                Candidate election = quorate.leaderElectionAsync(name, work::lead, LEADER_ONLY);
+                Candidate election = LeaderElection.builder(name)
+                        .asyncTask(work::lead)
+                        .closeTimeout(LEADER_ONLY_TIMEOUT)
+                        .build(quorate);
                 work.resume();
                 election.start();
                 elections.put(work, election);

@@ -17,7 +17,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
             // The default of the clock that stamps snapshots for display.
             "io.quorate.config.ConfigWatcher",
             // The default of the clock that due times are compared with.
-            "io.quorate.job.JobOptions");
+            "io.quorate.job.ScheduledJob");
     private static final Set<String> THREAD_OWNERS = Set.of("io.quorate.client.CallbackThreads");
     private static final Set<String> RANDOM_SOURCES = Set.of();
 

@@ -2,11 +2,12 @@ package io.quorate.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.client.TestContext;
+import io.quorate.lease.AsyncLeaseTask;
 import io.quorate.lease.Contender;
 import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.RecipeState;
 import io.quorate.spi.EventLoop;
 import io.quorate.spi.Session;
 import io.quorate.spi.testing.BackendFixture;
@@ -32,16 +33,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class LeaderDeploymentTest extends RecipeContract {
 
     private static final String NAME = "billing";
-    private static final LeaderElectionOptions DEFAULTS =
-            LeaderElectionOptions.builder().build();
 
     /** A body that ignores its stop signal, and ends when the test completes its future. */
-    private static final class HangingBody implements LeaderElection.AsyncBody {
+    private static final class HangingBody implements AsyncLeaseTask<Leadership> {
         final List<Leadership> terms = new ArrayList<>();
         CompletableFuture<@Nullable Void> end = new CompletableFuture<>();
 
         @Override
-        public CompletionStage<?> lead(Leadership leadership) {
+        public CompletionStage<?> run(Leadership leadership) {
             terms.add(leadership);
             end = new CompletableFuture<>();
             return end;
@@ -72,15 +71,32 @@ final class LeaderDeploymentTest extends RecipeContract {
         pass(2);
         assertThat(next.hasLeadership()).isTrue();
         assertThat(body.terms.get(0).isHeld()).isFalse();
-        assertThat(hanging.state()).isInstanceOf(Candidate.State.Stopping.class);
+        assertThat(hanging.state()).isEqualTo(RecipeState.DEGRADED);
+    }
 
-        next.close();
+    @Test
+    void soleElectionAbandonsATaskThatHangsAfterALoss() {
+        HangingBody body = new HangingBody();
+        Quorate client = open("a");
+        LeaderElection election = leader(client, body);
+        CompletableFuture<?> hanging = body.end;
+
+        model.expire(session(client));
+        eventually(body.terms.get(0)::shouldStop, "the task has to stop");
+        pass(9);
+        assertThat(body.terms).as("no second task within the close timeout").hasSize(1);
+        pass(3);
+
+        assertThat(body.terms).hasSize(2);
+        assertThat(body.terms.get(1).term()).isGreaterThan(body.terms.get(0).term());
+        assertThat(election.state()).isEqualTo(RecipeState.DEGRADED);
+        assertThat(election.lastFailure().orElseThrow()).hasMessageContaining("ignored the request to stop");
+
+        hanging.complete(null);
         pass(60);
-        assertThat(body.terms).as("no second body beside the first").hasSize(1);
-        body.end.complete(null);
-        eventually(() -> body.terms.size() == 2, "it leads again");
-        pass(60);
-        assertThat(hanging.hasLeadership()).isTrue();
+        assertThat(election.state()).isEqualTo(RecipeState.ACTIVE);
+        assertThat(election.lastFailure()).isEmpty();
+        assertThat(body.terms).hasSize(2);
     }
 
     /** The election stops its body before the term ends. If the connection returns in that time, the term survives. */
@@ -117,7 +133,7 @@ final class LeaderDeploymentTest extends RecipeContract {
         assertThat(hanging.hasLeadership()).isFalse();
         assertThat(await(next.viewAsync()).all()).extracting(Contender::owner).containsExactly("b");
         body.end.complete(null);
-        eventually(() -> hanging.state() instanceof Candidate.State.Waiting, "it takes part again");
+        eventually(() -> hanging.isWaiting(), "it takes part again");
     }
 
     @Test
@@ -125,14 +141,12 @@ final class LeaderDeploymentTest extends RecipeContract {
         AtomicInteger failures = new AtomicInteger();
         HangingBody working = new HangingBody();
         boolean[] down = {true};
-        LeaderElection election = open("a")
-                .leaderElectionAsync(
-                        NAME,
-                        term -> down[0]
-                                ? CompletableFuture.failedFuture(
-                                        new IllegalStateException("failure " + failures.incrementAndGet()))
-                                : working.lead(term),
-                        DEFAULTS);
+        LeaderElection election = LeaderElection.builder(NAME)
+                .asyncTask(term -> down[0]
+                        ? CompletableFuture.failedFuture(
+                                new IllegalStateException("failure " + failures.incrementAndGet()))
+                        : working.run(term))
+                .build(open("a"));
         election.start();
         pass(60);
         assertThat(failures).hasValueBetween(5, 15);
@@ -189,14 +203,10 @@ final class LeaderDeploymentTest extends RecipeContract {
         EventLoop eventLoop = model.time().newEventLoop("callbacks");
         RecipeContext client = TestContext.on(model.backend(), model.options("a"), eventLoop, workers::add);
         AtomicInteger runs = new AtomicInteger();
-        LeaderElection once = QueueLeaderElection.blocking(
-                client,
-                NAME,
-                Key.of("/leaders/billing"),
-                term -> runs.incrementAndGet(),
-                DEFAULTS.toBuilder()
-                        .requeue(LeaderElectionOptions.Requeue.NEVER)
-                        .build());
+        LeaderElection once = LeaderElection.builder(NAME)
+                .task(term -> runs.incrementAndGet())
+                .requeue(LeaderElection.Requeue.NEVER)
+                .build(client);
         once.start();
         eventually(once::hasLeadership, "it leads");
 
@@ -209,14 +219,14 @@ final class LeaderDeploymentTest extends RecipeContract {
             }
         }
 
-        Candidate.State state = once.state();
+        RecipeState state = once.state();
         await(TestContext.close(client));
         assertThat(runs).hasValue(1);
-        assertThat(state).isInstanceOf(Candidate.State.Ended.class);
+        assertThat(state).isEqualTo(RecipeState.CLOSED);
     }
 
-    private LeaderElection leader(Quorate client, LeaderElection.AsyncBody body) {
-        LeaderElection election = client.leaderElectionAsync(NAME, body, DEFAULTS);
+    private LeaderElection leader(Quorate client, AsyncLeaseTask<Leadership> body) {
+        LeaderElection election = LeaderElection.builder(NAME).asyncTask(body).build(client);
         election.start();
         eventually(election::hasLeadership, "it leads");
         pass(1);
@@ -226,7 +236,7 @@ final class LeaderDeploymentTest extends RecipeContract {
     private LeaderLatch waiter(Quorate client) {
         LeaderLatch latch = client.leaderLatch(NAME);
         latch.start();
-        eventually(() -> latch.state() instanceof Candidate.State.Waiting, "it waits");
+        eventually(() -> latch.isWaiting(), "it waits");
         return latch;
     }
 

@@ -6,6 +6,7 @@ import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.Subscription;
 import io.quorate.leader.testing.TermRecorder;
+import io.quorate.lease.AsyncLeaseTask;
 import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.spi.testing.ModelSimulation;
 import io.quorate.spi.testing.ModelSimulation.SessionFault;
@@ -63,21 +64,18 @@ final class LeadershipSimulation {
             TermRecorder recorder = new TermRecorder();
             recorders.add(recorder);
             if (random.nextBoolean()) {
-                LeaderLatch made = client.leaderLatch(
-                        NAME,
-                        LeaderLatchOptions.builder().suspensionPolicy(policy).build());
+                LeaderLatch made =
+                        LeaderLatch.builder(NAME).suspensionPolicy(policy).build(client);
                 recorder.follow(made);
                 made.start();
                 latch = made;
             } else {
                 WorkingBody working = new WorkingBody();
-                LeaderElection made = client.leaderElectionAsync(
-                        NAME,
-                        working,
-                        LeaderElectionOptions.builder()
-                                .suspensionPolicy(policy)
-                                .closeGrace(Duration.ofSeconds(2))
-                                .build());
+                LeaderElection made = LeaderElection.builder(NAME)
+                        .asyncTask(working)
+                        .suspensionPolicy(policy)
+                        .closeTimeout(Duration.ofSeconds(2))
+                        .build(client);
                 recorder.follow(made);
                 body = working;
                 election = made;
@@ -109,11 +107,11 @@ final class LeadershipSimulation {
     /**
      * A body that works for a while, mostly stops when it is told to, takes some time for that, and fails now and then.
      */
-    private final class WorkingBody implements LeaderElection.AsyncBody {
+    private final class WorkingBody implements AsyncLeaseTask<Leadership> {
         private @Nullable Leadership working;
 
         @Override
-        public CompletableFuture<?> lead(Leadership leadership) {
+        public CompletableFuture<?> run(Leadership leadership) {
             assertThat(working).as("the body of the term before has ended").isNull();
             working = leadership;
             CompletableFuture<@Nullable Void> end = new CompletableFuture<>();

@@ -7,8 +7,7 @@ import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.client.ScriptedSession;
 import io.quorate.client.TestContext;
-import io.quorate.leader.LeaderLatchOptions;
-import io.quorate.leader.QueueLeaderLatch;
+import io.quorate.leader.LeaderLatch;
 import io.quorate.lease.GrantRule.Decision;
 import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.recipe.RecipeContext;
@@ -170,9 +169,9 @@ final class GivenUpTest {
 
     @Test
     void callersThatStopWaitingForALeadershipLeaveNothing() {
-        QueueLeaderLatch latch = newLatch();
+        LeaderLatch latch = newLatch();
         latch.start();
-        session.ticket(0, QUEUE, 1, 0);
+        session.ticket(0, LeaderLatch.ROOT.resolve("orders"), 1, 0);
         for (int i = 0; i < TIMES; i++) {
             traced(latch.awaitAsync()).cancel(false);
             Object user = traced(new Object());
@@ -184,16 +183,15 @@ final class GivenUpTest {
     @Test
     void closedLatchesLeaveNothing() {
         for (int i = 0; i < TIMES; i++) {
-            QueueLeaderLatch latch = traced(newLatch());
+            LeaderLatch latch = traced(newLatch());
             latch.start();
             latch.close();
             forgetTheScript();
         }
     }
 
-    private QueueLeaderLatch newLatch() {
-        return new QueueLeaderLatch(
-                context, "orders", QUEUE, LeaderLatchOptions.builder().build());
+    private LeaderLatch newLatch() {
+        return LeaderLatch.builder("orders").build(context);
     }
 
     private final class OneSession implements Backend {

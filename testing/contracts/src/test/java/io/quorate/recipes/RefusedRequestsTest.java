@@ -13,7 +13,6 @@ import io.quorate.barrier.Arrival;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.group.Membership;
-import io.quorate.job.JobOptions;
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
 import io.quorate.lease.Lease.LossCause;
@@ -127,13 +126,10 @@ final class RefusedRequestsTest extends RecipeContract {
     }
 
     private static ScheduledJob job(Quorate client, CompletableFuture<Boolean> ran) {
-        return client.scheduledJobAsync(
-                NAME,
-                Schedule.every(Duration.ofDays(1)),
-                run -> completedFuture(ran.complete(true)),
-                JobOptions.builder()
-                        .clock(() -> Instant.parse("2026-01-01T12:00:00Z"))
-                        .build());
+        return ScheduledJob.builder(NAME, Schedule.every(Duration.ofDays(1)))
+                .asyncTask(run -> completedFuture(ran.complete(true)))
+                .clock(() -> Instant.parse("2026-01-01T12:00:00Z"))
+                .build(client);
     }
 
     @Test

@@ -6,11 +6,10 @@ import io.quorate.Commit;
 import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.embedded.sim.SimulatedEngine;
-import io.quorate.job.JobOptions;
 import io.quorate.job.JobRun;
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
-import io.quorate.leader.Candidate;
+import io.quorate.recipe.RecipeState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -50,7 +49,7 @@ final class JobWorkload implements Workload {
     private final boolean restartsAndPauses;
     private final boolean changesSchedule;
     private final int firstVariant;
-    private final JobOptions options;
+    private final Duration tolerance;
     private final JobLedger ledger = new JobLedger();
 
     /** The time of the first start of each schedule. */
@@ -76,11 +75,7 @@ final class JobWorkload implements Workload {
         this.restartsAndPauses = engine.random().chance(0.6);
         this.changesSchedule = engine.random().chance(0.7);
         this.firstVariant = engine.random().below(6);
-        this.options = JobOptions.builder()
-                .tolerance(Duration.ofMillis(engine.random().between(100, 10_000)))
-                .repeatLostRuns(repeatsLostRuns)
-                .closeGrace(Duration.ofMillis(300))
-                .build();
+        this.tolerance = Duration.ofMillis(engine.random().between(100, 10_000));
     }
 
     /** A schedule that may be shorter than {@link Schedule#every} allows. */
@@ -130,11 +125,14 @@ final class JobWorkload implements Workload {
             if (client.isClosing()) {
                 return;
             }
-            JobOptions own = options.toBuilder()
-                    .missedRuns(List.of(JobOptions.MissedRuns.values()).get((firstVariant + client.release()) % 3))
+            ScheduledJob started = ScheduledJob.builder(NAME, schedule)
+                    .asyncTask(this::run)
+                    .tolerance(tolerance)
+                    .repeatLostRuns(repeatsLostRuns)
+                    .closeTimeout(Duration.ofMillis(300))
+                    .missedRuns(List.of(ScheduledJob.MissedRuns.values()).get((firstVariant + client.release()) % 3))
                     .clock(this::now)
-                    .build();
-            ScheduledJob started = client.quorate().scheduledJobAsync(NAME, schedule, this::run, own);
+                    .build(client.quorate());
             deployed.putIfAbsent(schedule, trueTime());
             startedAt = now();
             turns.clear();
@@ -178,7 +176,8 @@ final class JobWorkload implements Workload {
 
         private CompletableFuture<?> run(JobRun run) {
             client.trace(() -> "runs for " + run.dueAt() + " under token " + run.token());
-            if (working != null) {
+            // A job abandons a task that hangs, but only after its term, and it says so.
+            if (working != null && (working.isHeld() || (job != null && job.state() == RecipeState.ACTIVE))) {
                 engine.violated("OneBody", client.name() + " begins " + run.dueAt() + " before the end of another run");
             }
             working = run;
@@ -280,8 +279,8 @@ final class JobWorkload implements Workload {
     public void check() {
         List<JobRun> working = new ArrayList<>();
         for (Instance instance : instances) {
-            if (instance.job != null && instance.job.state() instanceof Candidate.State.Leading leading) {
-                instance.turns.add(leading.leadership().token());
+            if (instance.job != null) {
+                instance.job.leadership().ifPresent(term -> instance.turns.add(term.token()));
             }
             if (instance.client.isAlive() && instance.working != null) {
                 working.add(instance.working);

@@ -1,15 +1,16 @@
 package io.quorate.embedded.sim.recipes;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.Key;
 import io.quorate.Subscription;
 import io.quorate.embedded.sim.SimulatedEngine;
 import io.quorate.leader.LeaderElection;
-import io.quorate.leader.LeaderElectionOptions;
 import io.quorate.leader.LeaderLatch;
-import io.quorate.leader.LeaderLatchOptions;
 import io.quorate.leader.Leadership;
 import io.quorate.leader.testing.TermRecorder;
 import io.quorate.lease.Lease.SuspensionPolicy;
+import io.quorate.recipe.RecipeState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -63,31 +64,24 @@ final class LeaderWorkload implements Workload {
             TermRecorder recorder = new TermRecorder();
             recorders.add(recorder);
             if (client.random().chance(0.5)) {
-                LeaderLatch made = client.quorate()
-                        .leaderLatch(
-                                NAME,
-                                LeaderLatchOptions.builder()
-                                        .suspensionPolicy(policy)
-                                        .retryDelay(shortest)
-                                        .maxRetryDelay(longest)
-                                        .build());
+                LeaderLatch made = LeaderLatch.builder(NAME)
+                        .suspensionPolicy(policy)
+                        .retryDelay(shortest, longest)
+                        .build(client.quorate());
                 recorder.follow(made);
                 latch = made;
                 made.start();
             } else {
                 int graceMillis = client.release() % 2 == 0 && client.random().chance(0.5) ? 300 : 50;
                 Body working = new Body(client, graceMillis);
-                LeaderElection made = client.quorate()
-                        .leaderElectionAsync(
-                                NAME,
-                                working::lead,
-                                LeaderElectionOptions.builder()
-                                        .suspensionPolicy(policy)
-                                        .closeGrace(Duration.ofMillis(graceMillis))
-                                        .retryDelay(shortest)
-                                        .maxRetryDelay(longest)
-                                        .build());
+                LeaderElection made = LeaderElection.builder(NAME)
+                        .asyncTask(working::lead)
+                        .suspensionPolicy(policy)
+                        .closeTimeout(Duration.ofMillis(graceMillis))
+                        .retryDelay(shortest, longest)
+                        .build(client.quorate());
                 recorder.follow(made);
+                working.owner = made;
                 body = working;
                 election = made;
                 made.start();
@@ -115,16 +109,11 @@ final class LeaderWorkload implements Workload {
             });
         }
 
-        /** Returns the assumed leadership without checking whether it is held, because the check could end it. */
+        /** Returns the leadership that the candidate reports. */
         @Nullable
         Leadership believed() {
-            if (latch != null && latch.state() instanceof io.quorate.leader.Candidate.State.Leading leading) {
-                return leading.leadership();
-            }
-            if (election != null && election.state() instanceof io.quorate.leader.Candidate.State.Leading leading) {
-                return leading.leadership();
-            }
-            return null;
+            io.quorate.leader.Candidate standing = latch != null ? latch : election;
+            return standing == null ? null : standing.leadership().orElse(null);
         }
     }
 
@@ -132,6 +121,7 @@ final class LeaderWorkload implements Workload {
     private final class Body {
         private final RecipeClient client;
         private final int graceMillis;
+        private @Nullable LeaderElection owner;
         private @Nullable Leadership working;
 
         Body(RecipeClient client, int graceMillis) {
@@ -140,7 +130,8 @@ final class LeaderWorkload implements Workload {
         }
 
         CompletableFuture<?> lead(Leadership leadership) {
-            if (working != null) {
+            // An election abandons a task that hangs, but only after its term, and it says so.
+            if (working != null && (working.isHeld() || requireNonNull(owner).state() == RecipeState.ACTIVE)) {
                 engine.violated("OneBody", client.name() + " begins " + leadership + " before the end of " + working);
             }
             if (client.userCode() == RecipeClient.UserCode.FAILS) {
@@ -153,12 +144,12 @@ final class LeaderWorkload implements Workload {
             var unusedCheck = leadership.onStop(() -> expectEnd(leadership, graceMillis / 10 + 10));
             if (client.random().chance(0.2)) {
                 client.later(50, leadership::stepDown);
-                client.later(1_500, () -> end(end));
+                client.later(1_500, () -> end(leadership, end));
                 return end;
             }
-            client.later(900, () -> end(end));
-            Subscription unused =
-                    leadership.onStop(() -> client.later(client.random().chance(0.3) ? 1_500 : 30, () -> end(end)));
+            client.later(900, () -> end(leadership, end));
+            Subscription unused = leadership.onStop(
+                    () -> client.later(client.random().chance(0.3) ? 1_500 : 30, () -> end(leadership, end)));
             return end;
         }
 
@@ -177,13 +168,13 @@ final class LeaderWorkload implements Workload {
             }
         }
 
-        private void end(CompletableFuture<@Nullable Void> end) {
-            client.whenNotHanging(() -> complete(end));
+        private void end(Leadership leadership, CompletableFuture<@Nullable Void> end) {
+            client.whenNotHanging(() -> complete(leadership, end));
         }
 
-        private void complete(CompletableFuture<@Nullable Void> end) {
+        private void complete(Leadership leadership, CompletableFuture<@Nullable Void> end) {
             if (!end.isDone()) {
-                working = null;
+                working = working == leadership ? null : working;
                 if (client.random().chance(0.2)) {
                     end.completeExceptionally(new IllegalStateException("a body fails"));
                 } else {

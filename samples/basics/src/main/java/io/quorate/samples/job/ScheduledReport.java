@@ -4,7 +4,6 @@ import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.job.JobOptions;
 import io.quorate.job.JobRun;
 import io.quorate.job.JobSnapshot;
 import io.quorate.job.Schedule;
@@ -68,11 +67,11 @@ public final class ScheduledReport {
     }
 
     private ScheduledJob job(Quorate quorate, String name, Schedule schedule) {
-        JobOptions options = JobOptions.builder()
-                .missedRuns(JobOptions.MissedRuns.LATEST)
+        return ScheduledJob.builder("report", schedule)
+                .task(run -> write(quorate, name, run))
+                .missedRuns(ScheduledJob.MissedRuns.LATEST)
                 .repeatLostRuns(true)
-                .build();
-        return quorate.scheduledJob("report", schedule, run -> write(quorate, name, run), options);
+                .build(quorate);
     }
 
     private void write(Quorate quorate, String name, JobRun run) throws InterruptedException {

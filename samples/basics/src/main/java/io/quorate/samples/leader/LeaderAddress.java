@@ -2,7 +2,7 @@ package io.quorate.samples.leader;
 
 import io.quorate.Quorate;
 import io.quorate.Watcher;
-import io.quorate.leader.LeaderLatchOptions;
+import io.quorate.leader.LeaderLatch;
 import io.quorate.lease.Contender;
 import io.quorate.samples.support.BackendArgument;
 import io.quorate.spi.Backend;
@@ -30,9 +30,7 @@ public final class LeaderAddress {
     }
 
     private static void lead(Quorate quorate) {
-        LeaderLatchOptions options =
-                LeaderLatchOptions.builder().address("10.0.0.7:8080").build();
-        quorate.leaderLatch("billing", options).start();
+        LeaderLatch.builder("billing").address("10.0.0.7:8080").build(quorate).start();
     }
 
     private static void call(Quorate quorate) throws InterruptedException {

@@ -5,7 +5,6 @@ import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.leader.LeaderElection;
-import io.quorate.leader.LeaderElectionOptions;
 import io.quorate.leader.Leadership;
 import io.quorate.samples.support.BackendArgument;
 import io.quorate.samples.support.Timeline;
@@ -55,10 +54,10 @@ public final class LeaderOnlyJob {
     }
 
     private LeaderElection everyTenthOfASecond(Quorate quorate, String name, CountDownLatch done) {
-        LeaderElectionOptions options = LeaderElectionOptions.builder()
-                .closeGrace(Duration.ofSeconds(5))
-                .build();
-        return quorate.leaderElection("reports", leadership -> repeat(quorate, name, leadership, done), options);
+        return LeaderElection.builder("reports")
+                .task(leadership -> repeat(quorate, name, leadership, done))
+                .closeTimeout(Duration.ofSeconds(5))
+                .build(quorate);
     }
 
     private void repeat(Quorate quorate, String name, Leadership leadership, CountDownLatch done)

@@ -7,13 +7,13 @@ import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.Watcher;
-import io.quorate.job.JobOptions;
+import io.quorate.job.JobRun;
 import io.quorate.job.JobSnapshot;
 import io.quorate.job.JobSnapshot.Outcome;
 import io.quorate.job.JobSnapshot.Run;
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
-import io.quorate.leader.Candidate;
+import io.quorate.lease.AsyncLeaseTask;
 import io.quorate.testing.RecipeContract;
 import java.time.Duration;
 import java.time.Instant;
@@ -51,7 +51,7 @@ public abstract class JobContract extends RecipeContract {
 
         /** Returns whether it has its turn, and nothing to do. */
         boolean isIdle(JobSnapshot state) {
-            return job.state() instanceof Candidate.State.Leading
+            return job.leadership().isPresent()
                     && state.revision() > 0
                     && state.running().isEmpty()
                     && state.nextDueAt().map(clock.instant()::isBefore).orElse(true);
@@ -62,24 +62,38 @@ public abstract class JobContract extends RecipeContract {
         return NOON.plus(Duration.ofMinutes(minute));
     }
 
-    static JobOptions.Builder options(ManualClock clock) {
-        return JobOptions.builder().clock(clock);
-    }
-
-    ScheduledJob start(String owner, Schedule schedule, ScheduledJob.AsyncBody body) {
+    ScheduledJob start(String owner, Schedule schedule, AsyncLeaseTask<JobRun> body) {
         return start(owner, schedule, body, options -> options);
     }
 
     ScheduledJob start(
-            String owner, Schedule schedule, ScheduledJob.AsyncBody body, UnaryOperator<JobOptions.Builder> change) {
+            String owner, Schedule schedule, AsyncLeaseTask<JobRun> body, UnaryOperator<ScheduledJob.Builder> change) {
         return start(open(owner), schedule, body, change);
     }
 
     ScheduledJob start(
-            Quorate client, Schedule schedule, ScheduledJob.AsyncBody body, UnaryOperator<JobOptions.Builder> change) {
-        JobOptions options = change.apply(options(clock)).build();
-        ScheduledJob job = client.scheduledJobAsync(NAME, schedule, body, options);
-        start(job, (ManualClock) options.clock());
+            Quorate client,
+            Schedule schedule,
+            AsyncLeaseTask<JobRun> body,
+            UnaryOperator<ScheduledJob.Builder> change) {
+        return start(
+                client,
+                clock,
+                change.apply(
+                        ScheduledJob.builder(NAME, schedule).asyncTask(body).clock(clock)));
+    }
+
+    /** Starts an instance with a clock of its own. */
+    ScheduledJob start(String owner, Schedule schedule, AsyncLeaseTask<JobRun> body, ManualClock own) {
+        return start(
+                open(owner),
+                own,
+                ScheduledJob.builder(NAME, schedule).asyncTask(body).clock(own));
+    }
+
+    private ScheduledJob start(Quorate client, ManualClock own, ScheduledJob.Builder builder) {
+        ScheduledJob job = builder.build(client);
+        start(job, own);
         return job;
     }
 

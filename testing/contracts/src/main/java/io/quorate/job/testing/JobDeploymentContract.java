@@ -5,11 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Quorate;
-import io.quorate.job.JobOptions.MissedRuns;
 import io.quorate.job.JobSnapshot.Outcome;
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
-import io.quorate.leader.Candidate;
+import io.quorate.job.ScheduledJob.MissedRuns;
 import io.quorate.spi.testing.Fault;
 import java.time.Duration;
 import java.time.Instant;
@@ -60,7 +59,7 @@ public abstract class JobDeploymentContract extends JobContract {
         ManualClock behind = new ManualClock(NOON);
         start("a", Schedule.every(Duration.ofMinutes(3)), log.brief("a"));
         eventuallyIdle();
-        start("b", Schedule.every(Duration.ofMinutes(2)), log.brief("b"), options -> options.clock(behind));
+        start("b", Schedule.every(Duration.ofMinutes(2)), log.brief("b"), behind);
 
         advanceToRun(minute(3));
 
@@ -168,7 +167,7 @@ public abstract class JobDeploymentContract extends JobContract {
         start(killed, EACH_HOUR, log.brief("killed"), options -> options.clock(new ManualClock(NOON)));
         eventuallyIdle();
         ScheduledJob restarted = start("a", EACH_HOUR, log.brief("restarted"));
-        eventually(() -> restarted.state() instanceof Candidate.State.Waiting, "it waits for the old session");
+        eventually(() -> restarted.isWaiting(), "it waits for the old session");
         setClocks(minute(60));
 
         fixture().expire(session(killed));
@@ -217,7 +216,7 @@ public abstract class JobDeploymentContract extends JobContract {
         advanceToRun(minute(1));
 
         CompletableFuture<Void> closed = closesClient ? client.closeAsync() : job.closeAsync();
-        exchange(job);
+        await(job.viewAsync());
 
         assertThat(log.last().run.shouldStop()).isFalse();
         assertThat(closed).isNotDone();

@@ -1,7 +1,8 @@
 package io.quorate.job.testing;
 
 import io.quorate.job.JobRun;
-import io.quorate.job.ScheduledJob;
+import io.quorate.lease.AsyncLeaseTask;
+import io.quorate.lease.LeaseTask;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -32,7 +33,7 @@ final class RunLog {
     private final List<Entry> entries = new CopyOnWriteArrayList<>();
 
     /** Returns a body whose runs end at once. */
-    ScheduledJob.AsyncBody brief(String instance) {
+    AsyncLeaseTask<JobRun> brief(String instance) {
         return run -> {
             entries.add(new Entry(instance, run));
             return CompletableFuture.completedFuture(null);
@@ -40,7 +41,7 @@ final class RunLog {
     }
 
     /** Returns a body whose runs last until the test ends them, whatever they are told. */
-    ScheduledJob.AsyncBody lasting(String instance) {
+    AsyncLeaseTask<JobRun> lasting(String instance) {
         return run -> {
             Entry entry = new Entry(instance, run);
             run.onStop(() -> {
@@ -54,8 +55,8 @@ final class RunLog {
     }
 
     /** Returns a body whose runs last until they are told to stop, and then give up. */
-    ScheduledJob.AsyncBody obedient(String instance) {
-        ScheduledJob.AsyncBody lasting = lasting(instance);
+    AsyncLeaseTask<JobRun> obedient(String instance) {
+        AsyncLeaseTask<JobRun> lasting = lasting(instance);
         return run -> {
             CompletableFuture<?> end = lasting.run(run).toCompletableFuture();
             run.onStop(() -> end.cancel(false));
@@ -64,7 +65,7 @@ final class RunLog {
     }
 
     /** Returns a body whose runs block a thread until it is interrupted. */
-    ScheduledJob.Body blocking(String instance) {
+    LeaseTask<JobRun> blocking(String instance) {
         return run -> {
             entries.add(new Entry(instance, run));
             new CountDownLatch(1).await();

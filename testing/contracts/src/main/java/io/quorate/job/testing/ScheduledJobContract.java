@@ -9,12 +9,12 @@ import io.quorate.CommitFailedException;
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.job.JobOptions;
-import io.quorate.job.JobOptions.MissedRuns;
 import io.quorate.job.JobSnapshot.Outcome;
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
-import io.quorate.leader.Candidate;
+import io.quorate.job.ScheduledJob.MissedRuns;
+import io.quorate.leader.testing.Closings;
+import io.quorate.recipe.RecipeState;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.testing.Fault;
@@ -43,7 +43,7 @@ public abstract class ScheduledJobContract extends JobContract {
     @Test
     void clockSkewDoesNotDuplicateRuns() {
         ManualClock ahead = new ManualClock(NOON.plus(Duration.ofMinutes(3)));
-        start("a", EACH_MINUTE, log.brief("a"), options -> options.clock(ahead));
+        start("a", EACH_MINUTE, log.brief("a"), ahead);
         start("b", EACH_MINUTE, log.brief("b"));
         eventuallyIdle();
 
@@ -85,10 +85,7 @@ public abstract class ScheduledJobContract extends JobContract {
     void instancesTakeTurns() {
         for (String name : List.of("a", "b", "c")) {
             ScheduledJob job = start(name, EACH_MINUTE, log.brief(name));
-            eventually(
-                    () -> job.state() instanceof Candidate.State.Waiting
-                            || job.state() instanceof Candidate.State.Leading,
-                    "it has queued up");
+            eventually(() -> job.isWaiting() || job.leadership().isPresent(), "it has queued up");
         }
 
         for (int minute = 1; minute <= 4; minute++) {
@@ -96,7 +93,7 @@ public abstract class ScheduledJobContract extends JobContract {
             // The instance of the run before has queued up again.
             eventually(
                     () -> instances.stream()
-                                    .filter(each -> each.job().state() instanceof Candidate.State.Waiting)
+                                    .filter(each -> each.job().isWaiting())
                                     .count()
                             == 2,
                     "the others wait");
@@ -286,7 +283,7 @@ public abstract class ScheduledJobContract extends JobContract {
         start(first, EACH_MINUTE, log.lasting("a"), options -> options);
         eventuallyIdle();
         ScheduledJob job = start("b", EACH_MINUTE, log.brief("b"));
-        eventually(() -> job.state() instanceof Candidate.State.Waiting, "b waits");
+        eventually(() -> job.isWaiting(), "b waits");
         Session session = session(first);
         if (step == Step.CLAIMING) {
             fixture().loseNextReply(session);
@@ -312,15 +309,16 @@ public abstract class ScheduledJobContract extends JobContract {
     @Test
     void instanceWhoseClockFailsLeavesTheJobToTheOthers() {
         AtomicBoolean broken = new AtomicBoolean();
-        JobOptions options = JobOptions.builder()
-                .clock(() -> {
+        start(
+                "a",
+                EACH_MINUTE,
+                log.brief("a"),
+                builder -> builder.clock(() -> {
                     if (broken.get()) {
                         throw new IllegalStateException("a user's clock fails");
                     }
                     return clock.instant();
-                })
-                .build();
-        start(open("a").scheduledJobAsync(NAME, EACH_MINUTE, log.brief("a"), options), clock);
+                }));
         eventuallyIdle();
         start("b", EACH_MINUTE, log.brief("b"));
 
@@ -346,7 +344,7 @@ public abstract class ScheduledJobContract extends JobContract {
 
     @Test
     void slowShutdownDoesNotOverlapRuns() {
-        ScheduledJob closing = start("a", EACH_MINUTE, log.lasting("a"), options -> options.closeGrace(PATIENTLY));
+        ScheduledJob closing = start("a", EACH_MINUTE, log.lasting("a"), options -> options.closeTimeout(PATIENTLY));
         eventuallyIdle();
         ScheduledJob job = start("b", EACH_MINUTE, log.brief("b"));
         advanceToRun(minute(1));
@@ -360,7 +358,7 @@ public abstract class ScheduledJobContract extends JobContract {
         log.last().end.complete(null);
         await(closed);
 
-        assertThat(closing.state()).isEqualTo(new Candidate.State.Closed(true));
+        assertThat(closing).matches(Closings::isClosedCleanly);
         eventually(() -> runs(Outcome.SUCCEEDED).size() == 1, "the work was done");
         setClocks(minute(3));
         eventually(() -> log.size() == 2, "the next due time runs");
@@ -370,14 +368,14 @@ public abstract class ScheduledJobContract extends JobContract {
     @Test
     void runThatDoesNotEndIsGivenUpAfterTheGrace() {
         ScheduledJob closing =
-                start("a", EACH_MINUTE, log.lasting("a"), options -> options.closeGrace(Duration.ofMillis(200)));
+                start("a", EACH_MINUTE, log.lasting("a"), options -> options.closeTimeout(Duration.ofMillis(200)));
         eventuallyIdle();
         start("b", EACH_MINUTE, log.brief("b"));
         advanceToRun(minute(1));
 
         await(closing.closeAsync());
 
-        assertThat(closing.state()).isEqualTo(new Candidate.State.Closed(false));
+        assertThat(closing).matches(Closings::isClosedByForce);
         eventually(() -> runs(Outcome.LOST).size() == 1, "the loss is recorded");
         log.last().end.complete(null);
         advanceToRun(minute(2));
@@ -386,14 +384,14 @@ public abstract class ScheduledJobContract extends JobContract {
     /** The closed instance has its turn and waits for the next due time, so there is nothing to wait for. */
     @Test
     void idleInstanceThatIsClosedLetsTheNextOneHaveItsTurnAtOnce() {
-        ScheduledJob closing = start("a", EACH_HOUR, log.brief("a"), options -> options.closeGrace(PATIENTLY));
+        ScheduledJob closing = start("a", EACH_HOUR, log.brief("a"), options -> options.closeTimeout(PATIENTLY));
         eventuallyIdle();
         ScheduledJob next = start("b", EACH_HOUR, log.brief("b"));
 
         await(closing.closeAsync());
 
-        assertThat(closing.state()).isEqualTo(new Candidate.State.Closed(true));
-        eventually(() -> next.state() instanceof Candidate.State.Leading, "the next instance has its turn");
+        assertThat(closing).matches(Closings::isClosedCleanly);
+        eventually(() -> next.leadership().isPresent(), "the next instance has its turn");
     }
 
     /** No body runs, so there is nothing to wait for but an answer that may never come. */
@@ -401,17 +399,16 @@ public abstract class ScheduledJobContract extends JobContract {
     void closeDoesNotWaitForTheGraceWhileAClaimIsUnanswered() {
         fixture().require(Fault.STOP_SERVICE);
         AtomicReference<Instant> lastReading = new AtomicReference<>();
-        JobOptions options = JobOptions.builder()
+        // A long session: the leadership is still held when the next due time is claimed.
+        ScheduledJob job = ScheduledJob.builder(NAME, EACH_MINUTE)
+                .asyncTask(log.brief("a"))
                 .clock(() -> {
                     Instant now = clock.instant();
                     lastReading.set(now);
                     return now;
                 })
-                .closeGrace(PATIENTLY)
-                .build();
-        // A long session: the leadership is still held when the next due time is claimed.
-        ScheduledJob job =
-                open("a", Duration.ofMinutes(1)).scheduledJobAsync(NAME, EACH_MINUTE, log.brief("a"), options);
+                .closeTimeout(PATIENTLY)
+                .build(open("a", Duration.ofMinutes(1)));
         start(job, clock);
         eventuallyIdle();
         exchange(job);
@@ -421,7 +418,7 @@ public abstract class ScheduledJobContract extends JobContract {
         eventually(() -> minute(1).equals(lastReading.get()), "the run is being claimed");
         CompletableFuture<Void> closed = job.closeAsync();
 
-        eventually(() -> job.state().equals(new Candidate.State.Closed(true)), "the job is closed");
+        eventually(() -> Closings.isClosedCleanly(job), "the job is closed");
         fixture().startService();
         await(closed);
         assertThat(log.size()).isZero();
@@ -433,7 +430,7 @@ public abstract class ScheduledJobContract extends JobContract {
                 "a",
                 EACH_MINUTE,
                 log.obedient("a"),
-                options -> options.repeatLostRuns(true).closeGrace(BRIEFLY));
+                options -> options.repeatLostRuns(true).closeTimeout(BRIEFLY));
         eventuallyIdle();
         start("b", EACH_MINUTE, log.brief("b"), options -> options.repeatLostRuns(true));
         advanceToRun(minute(1));
@@ -451,7 +448,7 @@ public abstract class ScheduledJobContract extends JobContract {
     void runThatGivesUpAtOnceIsNoFailure() {
         assumeRealTime();
         Quorate client = open("a", options -> options.callbackExecutor(Runnable::run));
-        ScheduledJob closing = start(client, EACH_MINUTE, log.obedient("a"), options -> options.closeGrace(BRIEFLY));
+        ScheduledJob closing = start(client, EACH_MINUTE, log.obedient("a"), options -> options.closeTimeout(BRIEFLY));
         advanceToRun(minute(1));
 
         await(closing.closeAsync());
@@ -462,18 +459,17 @@ public abstract class ScheduledJobContract extends JobContract {
     @Test
     void closeInterruptsABlockingBodyAfterTheGrace() {
         assumeRealTime();
-        ScheduledJob job = open("a")
-                .scheduledJob(
-                        NAME,
-                        EACH_MINUTE,
-                        log.blocking("a"),
-                        options(clock).closeGrace(BRIEFLY).build());
+        ScheduledJob job = ScheduledJob.builder(NAME, EACH_MINUTE)
+                .task(log.blocking("a"))
+                .clock(clock)
+                .closeTimeout(BRIEFLY)
+                .build(open("a"));
         start(job, clock);
         advanceToRun(minute(1));
 
         job.close();
 
-        assertThat(job.state()).isEqualTo(new Candidate.State.Closed(true));
+        assertThat(job).matches(Closings::isClosedCleanly);
         assertThatThrownBy(job::start).isInstanceOf(IllegalStateException.class).hasMessageContaining("is closed");
     }
 
@@ -481,19 +477,17 @@ public abstract class ScheduledJobContract extends JobContract {
     void bodyMayCloseItsOwnJob() {
         assumeRealTime();
         List<ScheduledJob> own = new ArrayList<>();
-        ScheduledJob job = open("a")
-                .scheduledJob(
-                        NAME,
-                        EACH_MINUTE,
-                        run -> own.get(0).close(),
-                        options(clock).build());
+        ScheduledJob job = ScheduledJob.builder(NAME, EACH_MINUTE)
+                .task(run -> own.get(0).close())
+                .clock(clock)
+                .build(open("a"));
         own.add(job);
         start(job, clock);
         eventuallyIdle();
 
         setClocks(minute(1));
 
-        eventually(() -> job.state().equals(new Candidate.State.Closed(true)), "it has closed itself");
+        eventually(() -> Closings.isClosedCleanly(job), "it has closed itself");
     }
 
     @Test
@@ -568,9 +562,10 @@ public abstract class ScheduledJobContract extends JobContract {
     /** The clock of the instance that asks is behind, and the job has no entry yet. */
     @Test
     void requestBeforeTheFirstTurnBringsNoFormerDueTimesBack() {
-        JobOptions behind =
-                options(new ManualClock(NOON.minus(Duration.ofHours(1)))).build();
-        ScheduledJob job = open("b").scheduledJobAsync(NAME, EACH_MINUTE, log.brief("b"), behind);
+        ScheduledJob job = ScheduledJob.builder(NAME, EACH_MINUTE)
+                .asyncTask(log.brief("b"))
+                .clock(new ManualClock(NOON.minus(Duration.ofHours(1))))
+                .build(open("b"));
         await(job.pauseAsync("maintenance"));
         await(job.resumeAsync());
         await(job.runNowAsync());
@@ -588,7 +583,7 @@ public abstract class ScheduledJobContract extends JobContract {
         fixture().require(Fault.DELETE_RAW);
         ManualClock behind = new ManualClock(NOON);
         start("a", EACH_MINUTE, log.brief("a"));
-        start("b", EACH_MINUTE, log.brief("b"), options -> options.clock(behind));
+        start("b", EACH_MINUTE, log.brief("b"), behind);
         eventuallyIdle();
         for (int minute = 1; minute <= 3; minute++) {
             setClocks(minute(minute));
@@ -617,8 +612,8 @@ public abstract class ScheduledJobContract extends JobContract {
         ScheduledJob job = start(client, EACH_MINUTE, log.brief("a"), options -> options);
 
         eventually(
-                () -> job.state() instanceof Candidate.State.Joining joining
-                        && joining.lastFailure()
+                () -> job.state() == RecipeState.JOINING
+                        && job.lastFailure()
                                 .filter(failure ->
                                         String.valueOf(failure.getMessage()).contains("update this program"))
                                 .isPresent(),
@@ -634,20 +629,19 @@ public abstract class ScheduledJobContract extends JobContract {
     @Test
     void badInputIsRefused() {
         Quorate client = open("a");
-        JobOptions options = options(clock).build();
-        ScheduledJob job = client.scheduledJobAsync(NAME, EACH_MINUTE, log.brief("a"), options);
+        ScheduledJob job = ScheduledJob.builder(NAME, EACH_MINUTE)
+                .asyncTask(log.brief("a"))
+                .clock(clock)
+                .build(client);
 
-        assertThatThrownBy(() -> client.scheduledJobAsync("a//b", EACH_MINUTE, log.brief("a"), options))
+        assertThatThrownBy(() -> client.scheduledJob("a//b", EACH_MINUTE, run -> {}))
                 .isInstanceOf(InvalidKeyException.class);
         assertThatThrownBy(() -> job.pauseAsync(" ")).hasMessageContaining("must not be blank");
         assertThatThrownBy(() -> job.pauseAsync("a\nb")).hasMessageContaining("control characters");
         assertThatThrownBy(() -> job.pauseAsync("x".repeat(257))).hasMessageContaining("at most 256 characters");
-        assertThatThrownBy(
-                        () -> options(clock).tolerance(Duration.ofSeconds(-1)).build())
+        assertThatThrownBy(() -> ScheduledJob.builder(NAME, EACH_MINUTE).tolerance(Duration.ofSeconds(-1)))
                 .hasMessageContaining("must be 0 to 1000 days");
-        assertThatThrownBy(() -> options(clock)
-                        .tolerance(Duration.ofSeconds(Long.MAX_VALUE))
-                        .build())
+        assertThatThrownBy(() -> ScheduledJob.builder(NAME, EACH_MINUTE).tolerance(Duration.ofSeconds(Long.MAX_VALUE)))
                 .hasMessageContaining("must be 0 to 1000 days");
         assertThat(await(client.getAsync(ENTRY))).isEmpty();
     }

@@ -5,13 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.CommitFailedException;
 import io.quorate.Quorate;
-import io.quorate.leader.Candidate;
+import io.quorate.QuorateException;
 import io.quorate.leader.LeaderElection;
-import io.quorate.leader.LeaderElectionOptions;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.leader.Leadership;
+import io.quorate.lease.AsyncLeaseTask;
 import io.quorate.lease.Contender;
 import io.quorate.lease.Lease.SuspensionPolicy;
+import io.quorate.recipe.RecipeState;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.testing.Fault;
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -35,9 +37,6 @@ import org.junit.jupiter.api.Test;
  * backend in virtual time, where nobody could let time pass meanwhile.
  */
 public abstract class LeaderElectionContract extends LeadershipContract {
-
-    private static final LeaderElectionOptions OPTIONS =
-            LeaderElectionOptions.builder().build();
 
     /** Longer than any test takes. */
     private static final Duration PATIENTLY = Duration.ofMinutes(5);
@@ -54,8 +53,8 @@ public abstract class LeaderElectionContract extends LeadershipContract {
     @Test
     void bodyRunsWhileItsCandidateLeads() {
         ManualBody body = new ManualBody(log, true);
-        LeaderElection election = open("a").leaderElectionAsync(NAME, body, OPTIONS);
-        assertThat(election.state()).isEqualTo(new Candidate.State.Idle());
+        LeaderElection election = LeaderElection.builder(NAME).asyncTask(body).build(open("a"));
+        assertThat(election.state()).isEqualTo(RecipeState.NEW);
 
         election.start();
         eventually(() -> body.runs().size() == 1, "the body runs");
@@ -64,19 +63,19 @@ public abstract class LeaderElectionContract extends LeadershipContract {
         assertThat(leadership.isHeld()).isTrue();
         assertThat(election.leadership()).contains(leadership);
         assertThat(election.hasLeadership()).isTrue();
-        assertThat(election.state()).isEqualTo(new Candidate.State.Leading(leadership));
+        assertThat(election.state()).isEqualTo(RecipeState.ACTIVE);
     }
 
     @Test
     void bodyThatReturnsHandsOverAndItsCandidateStandsAgain() {
         ManualBody bodyOfA = new ManualBody(log, true);
-        LeaderElection a = started("a", bodyOfA, OPTIONS);
+        LeaderElection a = started("a", bodyOfA);
         TermRecorder recorder = record(a);
         eventually(() -> bodyOfA.runs().size() == 1, "a leads");
         ManualBody bodyOfB = new ManualBody(log, true);
-        LeaderElection b = started("b", bodyOfB, OPTIONS);
+        LeaderElection b = started("b", bodyOfB);
         eventually(() -> participants(a).size() == 2, "b has queued up");
-        eventually(() -> b.state() instanceof Candidate.State.Waiting, "b knows that it waits");
+        eventually(() -> b.isWaiting(), "b knows that it waits");
         assertThat(bodyOfB.runs()).isEmpty();
 
         bodyOfA.last().end.complete(null);
@@ -94,10 +93,10 @@ public abstract class LeaderElectionContract extends LeadershipContract {
     @Test
     void leaderThatStepsDownHandsOverWhenItsBodyHasEnded() {
         ManualBody bodyOfA = new ManualBody(log, false);
-        LeaderElection a = started("a", bodyOfA, OPTIONS);
+        LeaderElection a = started("a", bodyOfA);
         eventually(() -> bodyOfA.runs().size() == 1, "a leads");
         ManualBody bodyOfB = new ManualBody(log, true);
-        LeaderElection b = started("b", bodyOfB, OPTIONS);
+        LeaderElection b = started("b", bodyOfB);
         eventually(() -> participants(a).size() == 2, "b has queued up");
 
         bodyOfA.last().leadership.stepDown();
@@ -116,7 +115,7 @@ public abstract class LeaderElectionContract extends LeadershipContract {
         latch.start();
         await(latch.awaitAsync());
         ManualBody body = new ManualBody(log, true);
-        LeaderElection election = started("b", body, OPTIONS);
+        LeaderElection election = started("b", body);
         eventually(() -> participants(election).size() == 2, "both stand");
         assertThat(body.runs()).isEmpty();
 
@@ -128,8 +127,7 @@ public abstract class LeaderElectionContract extends LeadershipContract {
     @Test
     void entryOfAClosedElectionStaysUntilItsBodyHasEnded() {
         ManualBody body = new ManualBody(log, false);
-        LeaderElection election =
-                started("a", body, OPTIONS.toBuilder().closeGrace(PATIENTLY).build());
+        LeaderElection election = started("a", body, builder -> builder.closeTimeout(PATIENTLY));
         eventually(() -> body.runs().size() == 1, "the body runs");
         LeaderLatch next = open("b").leaderLatch(NAME);
         next.start();
@@ -142,11 +140,11 @@ public abstract class LeaderElectionContract extends LeadershipContract {
         assertThat(participants(election)).hasSize(2);
         assertThat(closed).isNotDone();
         assertThat(next.hasLeadership()).isFalse();
-        assertThat(election.state()).isEqualTo(new Candidate.State.Stopping(body.last().leadership));
+        assertThat(election.state()).isEqualTo(RecipeState.CLOSING);
         body.last().end.complete(null);
         await(closed);
         assertThat(await(next.awaitAsync()).isHeld()).isTrue();
-        assertThat(election.state()).isEqualTo(new Candidate.State.Closed(true));
+        assertThat(election).matches(Closings::isClosedCleanly);
         assertThat(participants(election)).hasSize(1);
         await(election.closeAsync());
         assertThatThrownBy(election::start).isInstanceOf(IllegalStateException.class);
@@ -155,10 +153,7 @@ public abstract class LeaderElectionContract extends LeadershipContract {
     @Test
     void bodyThatDoesNotEndLosesItsLeadershipAfterTheGrace() {
         ManualBody body = new ManualBody(log, false);
-        LeaderElection election = started(
-                "a",
-                body,
-                OPTIONS.toBuilder().closeGrace(Duration.ofMillis(200)).build());
+        LeaderElection election = started("a", body, builder -> builder.closeTimeout(Duration.ofMillis(200)));
         TermRecorder recorder = record(election);
         eventually(() -> body.runs().size() == 1, "the body runs");
         LeaderLatch next = open("b").leaderLatch(NAME);
@@ -169,35 +164,34 @@ public abstract class LeaderElectionContract extends LeadershipContract {
 
         assertThat(await(next.awaitAsync()).isHeld()).isTrue();
         assertThat(body.last().leadership.isHeld()).isFalse();
-        assertThat(election.state()).isEqualTo(new Candidate.State.Closed(false));
+        assertThat(election).matches(Closings::isClosedByForce);
         eventually(() -> recorder.ends().size() == 1, "the end is told");
         body.last().end.complete(null);
-        assertThat(election.state()).isEqualTo(new Candidate.State.Closed(false));
+        assertThat(election).matches(Closings::isClosedByForce);
     }
 
     /** The time that the body gets must end, even if the term ends before. */
     @Test
     void closingEndsThoughTheTermIsOverAndTheBodyIsNot() {
         ManualBody body = new ManualBody(log, false);
-        LeaderElection election = started(
-                "a",
-                body,
-                OPTIONS.toBuilder().closeGrace(Duration.ofMillis(200)).build());
+        LeaderElection election = started("a", body, builder -> builder.closeTimeout(Duration.ofMillis(200)));
         eventually(() -> body.runs().size() == 1, "the body runs");
 
         CompletableFuture<Void> closed = election.closeAsync();
         body.last().leadership.stepDown();
 
         await(closed);
-        assertThat(election.state()).isEqualTo(new Candidate.State.Closed(false));
+        assertThat(election).matches(Closings::isClosedByForce);
     }
 
     @Test
     void closingTheClientWaitsForTheBody() {
         Quorate client = open("a");
         ManualBody body = new ManualBody(log, false);
-        LeaderElection election = client.leaderElectionAsync(
-                NAME, body, OPTIONS.toBuilder().closeGrace(PATIENTLY).build());
+        LeaderElection election = LeaderElection.builder(NAME)
+                .asyncTask(body)
+                .closeTimeout(PATIENTLY)
+                .build(client);
         election.start();
         eventually(() -> body.runs().size() == 1, "the body runs");
 
@@ -208,7 +202,7 @@ public abstract class LeaderElectionContract extends LeadershipContract {
         assertThat(closed).isNotDone();
         body.last().end.complete(null);
         await(closed);
-        assertThat(election.state()).isEqualTo(new Candidate.State.Closed(true));
+        assertThat(election).matches(Closings::isClosedCleanly);
     }
 
     @Test
@@ -217,14 +211,14 @@ public abstract class LeaderElectionContract extends LeadershipContract {
         leader.start();
         await(leader.awaitAsync());
         ManualBody body = new ManualBody(log, true);
-        LeaderElection election = started("b", body, OPTIONS);
+        LeaderElection election = started("b", body);
         eventually(() -> participants(election).size() == 2, "b waits");
 
         await(election.closeAsync());
 
         eventually(() -> participants(election).size() == 1, "b has left");
         assertThat(body.runs()).isEmpty();
-        assertThat(election.state()).isEqualTo(new Candidate.State.Closed(true));
+        assertThat(election).matches(Closings::isClosedCleanly);
     }
 
     @Test
@@ -232,13 +226,11 @@ public abstract class LeaderElectionContract extends LeadershipContract {
         fixture().require(Fault.HANG);
         Quorate client = open("a");
         ManualBody body = new ManualBody(log, true);
-        LeaderElection election = client.leaderElectionAsync(
-                NAME,
-                body,
-                OPTIONS.toBuilder()
-                        .suspensionPolicy(SuspensionPolicy.UNTIL_DEADLINE)
-                        .stopGrace(fixture().sessionTimeout().dividedBy(5))
-                        .build());
+        LeaderElection election = LeaderElection.builder(NAME)
+                .asyncTask(body)
+                .suspensionPolicy(SuspensionPolicy.UNTIL_DEADLINE)
+                .stopGrace(fixture().sessionTimeout().dividedBy(5))
+                .build(client);
         election.start();
         eventually(() -> body.runs().size() == 1, "the body runs");
         Session session = session(client);
@@ -259,7 +251,7 @@ public abstract class LeaderElectionContract extends LeadershipContract {
         fixture().require(Fault.EXPIRE);
         Quorate client = open("a");
         ManualBody body = new ManualBody(log, false);
-        LeaderElection election = client.leaderElectionAsync(NAME, body, OPTIONS);
+        LeaderElection election = LeaderElection.builder(NAME).asyncTask(body).build(client);
         logTerms(election);
         election.start();
         eventually(() -> body.runs().size() == 1, "the body runs");
@@ -272,7 +264,7 @@ public abstract class LeaderElectionContract extends LeadershipContract {
         other.start();
         await(other.awaitAsync());
         assertThat(participants(election)).hasSize(1);
-        assertThat(election.state()).isEqualTo(new Candidate.State.Stopping(body.last().leadership));
+        assertThat(election.state()).isEqualTo(RecipeState.JOINING);
         log.add("body ends");
         body.last().end.complete(null);
         other.close();
@@ -291,7 +283,7 @@ public abstract class LeaderElectionContract extends LeadershipContract {
         CompletableFuture<Void> closed = election.closeAsync();
         body.last().end.complete(null);
         await(closed);
-        assertThat(election.state()).isEqualTo(new Candidate.State.Closed(true));
+        assertThat(election).matches(Closings::isClosedCleanly);
     }
 
     @Test
@@ -299,10 +291,10 @@ public abstract class LeaderElectionContract extends LeadershipContract {
         fixture().require(Fault.CUT);
         Quorate client = open("a");
         ManualBody body = new ManualBody(log, true);
-        LeaderElection election = client.leaderElectionAsync(
-                NAME,
-                body,
-                OPTIONS.toBuilder().suspensionPolicy(SuspensionPolicy.FAIL_FAST).build());
+        LeaderElection election = LeaderElection.builder(NAME)
+                .asyncTask(body)
+                .suspensionPolicy(SuspensionPolicy.FAIL_FAST)
+                .build(client);
         TermRecorder recorder = record(election);
         election.start();
         eventually(() -> body.runs().size() == 1, "the body runs");
@@ -322,10 +314,10 @@ public abstract class LeaderElectionContract extends LeadershipContract {
     void electionContinuesAfterTheServicesLeaderDied() {
         fixture().require(Fault.KILL_LEADER);
         ManualBody first = new ManualBody(log, true);
-        LeaderElection a = started("a", first, OPTIONS);
+        LeaderElection a = started("a", first);
         eventually(() -> first.runs().size() == 1, "the body runs");
         ManualBody next = new ManualBody(log, true);
-        started("b", next, OPTIONS);
+        started("b", next);
         eventually(() -> participants(a).size() == 2, "b has queued up");
 
         fixture().killLeader();
@@ -341,7 +333,7 @@ public abstract class LeaderElectionContract extends LeadershipContract {
     void leaderStopsItsBodyAfterItsEntryWasDeleted() {
         fixture().require(Fault.DELETE_RAW);
         ManualBody body = new ManualBody(log, true);
-        LeaderElection election = started("a", body, OPTIONS);
+        LeaderElection election = started("a", body);
         eventually(() -> body.runs().size() == 1, "the body runs");
 
         fixture().deleteRaw(body.last().leadership.guard().key());
@@ -354,18 +346,15 @@ public abstract class LeaderElectionContract extends LeadershipContract {
     @Test
     void electionForOneTermEndsWithIt() {
         ManualBody body = new ManualBody(log, true);
-        LeaderElection election = started(
-                "a",
-                body,
-                OPTIONS.toBuilder().requeue(LeaderElectionOptions.Requeue.NEVER).build());
+        LeaderElection election = started("a", body, builder -> builder.requeue(LeaderElection.Requeue.NEVER));
         eventually(() -> body.runs().size() == 1, "the body runs");
 
         body.last().end.complete(null);
 
-        eventually(() -> election.state().equals(new Candidate.State.Ended(Optional.empty())), "it is over");
+        eventually(() -> Closings.isClosedCleanly(election), "it is over");
         eventually(() -> participants(election).isEmpty(), "nothing is left");
         await(election.closeAsync());
-        assertThat(election.state()).isEqualTo(new Candidate.State.Closed(true));
+        assertThat(election).matches(Closings::isClosedCleanly);
     }
 
     @Test
@@ -373,12 +362,10 @@ public abstract class LeaderElectionContract extends LeadershipContract {
         fixture().require(Fault.EXPIRE);
         Quorate client = open("a");
         ManualBody body = new ManualBody(log, true);
-        LeaderElection election = client.leaderElectionAsync(
-                NAME,
-                body,
-                OPTIONS.toBuilder()
-                        .requeue(LeaderElectionOptions.Requeue.UNTIL_FAILURE)
-                        .build());
+        LeaderElection election = LeaderElection.builder(NAME)
+                .asyncTask(body)
+                .requeue(LeaderElection.Requeue.UNTIL_FAILURE)
+                .build(client);
         election.start();
         eventually(() -> body.runs().size() == 1, "the body runs");
         fixture().expire(session(client));
@@ -387,27 +374,26 @@ public abstract class LeaderElectionContract extends LeadershipContract {
 
         body.last().end.completeExceptionally(failure);
 
-        eventually(() -> election.state().equals(new Candidate.State.Ended(Optional.of(failure))), "it is over");
+        eventually(
+                () -> election.state() == RecipeState.FAILED
+                        && election.lastFailure().equals(Optional.of(failure)),
+                "it is over");
         eventually(() -> participants(election).isEmpty(), "nothing is left");
     }
 
     @Test
     void bodyThatFailsHandsOverAndRunsAgain() {
         ManualBody body = new ManualBody(log, true);
-        LeaderElection election = started(
-                "a",
-                body,
-                OPTIONS.toBuilder()
-                        .retryDelay(Duration.ofSeconds(2))
-                        .maxRetryDelay(Duration.ofSeconds(2))
-                        .build());
+        LeaderElection election =
+                started("a", body, builder -> builder.retryDelay(Duration.ofSeconds(2), Duration.ofSeconds(2)));
         eventually(() -> body.runs().size() == 1, "the body runs");
         IllegalStateException failure = new IllegalStateException("a body fails");
 
         body.last().end.completeExceptionally(failure);
 
         eventually(
-                () -> election.state().equals(new Candidate.State.Joining(Optional.of(failure))),
+                () -> election.state() == RecipeState.JOINING
+                        && election.lastFailure().equals(Optional.of(failure)),
                 "the failure shows while it pauses");
         eventually(() -> body.runs().size() == 2, "it leads again");
     }
@@ -415,20 +401,17 @@ public abstract class LeaderElectionContract extends LeadershipContract {
     @Test
     void bodyThatThrowsInsteadOfBeginningCountsAsFailed() {
         List<Leadership> terms = new CopyOnWriteArrayList<>();
-        LeaderElection election = open("a")
-                .leaderElectionAsync(
-                        NAME,
-                        leadership -> {
-                            terms.add(leadership);
-                            throw new IllegalStateException("a body fails to begin");
-                        },
-                        OPTIONS.toBuilder()
-                                .requeue(LeaderElectionOptions.Requeue.UNTIL_FAILURE)
-                                .build());
+        LeaderElection election = LeaderElection.builder(NAME)
+                .asyncTask(leadership -> {
+                    terms.add(leadership);
+                    throw new IllegalStateException("a body fails to begin");
+                })
+                .requeue(LeaderElection.Requeue.UNTIL_FAILURE)
+                .build(open("a"));
 
         election.start();
 
-        eventually(() -> election.state() instanceof Candidate.State.Ended, "it is over");
+        eventually(() -> election.state() == RecipeState.FAILED, "it is over");
         assertThat(terms).hasSize(1);
         eventually(() -> participants(election).isEmpty(), "nothing is left");
     }
@@ -437,13 +420,15 @@ public abstract class LeaderElectionContract extends LeadershipContract {
     void requestThatCanNeverSucceedEndsInAFailureWithItsCause() {
         Quorate client = open("a");
         makeQueueOwned(client);
-        LeaderElection election = client.leaderElectionAsync(NAME, new ManualBody(log, true), OPTIONS);
+        LeaderElection election = LeaderElection.builder(NAME)
+                .asyncTask(new ManualBody(log, true))
+                .build(client);
         TermRecorder recorder = record(election);
 
         election.start();
 
-        eventually(() -> election.state() instanceof Candidate.State.Failed, "it has given up");
-        assertThat(((Candidate.State.Failed) election.state()).cause())
+        eventually(() -> election.state() == RecipeState.FAILED, "it has given up");
+        assertThat((QuorateException) election.lastFailure().orElseThrow())
                 .matches(CommitFailedException.Reason.PARENT_IS_OWNED::isReasonOf, "PARENT_IS_OWNED");
         eventually(() -> recorder.failures().size() == 1, "the failure is told");
     }
@@ -452,12 +437,10 @@ public abstract class LeaderElectionContract extends LeadershipContract {
     void stopGraceThatLeavesNoTimeToLeadIsRefused() {
         Quorate client = open("a");
 
-        assertThatThrownBy(() -> client.leaderElectionAsync(
-                        NAME,
-                        new ManualBody(log, true),
-                        OPTIONS.toBuilder()
-                                .stopGrace(fixture().sessionTimeout().dividedBy(2))
-                                .build()))
+        assertThatThrownBy(() -> LeaderElection.builder(NAME)
+                        .asyncTask(new ManualBody(log, true))
+                        .stopGrace(fixture().sessionTimeout().dividedBy(2))
+                        .build(client))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("a quarter of the session timeout");
     }
@@ -481,7 +464,7 @@ public abstract class LeaderElectionContract extends LeadershipContract {
         election.close();
 
         assertThat(log).containsExactly("held in the end: true");
-        assertThat(election.state()).isEqualTo(new Candidate.State.Closed(true));
+        assertThat(election).matches(Closings::isClosedCleanly);
     }
 
     @Test
@@ -522,23 +505,22 @@ public abstract class LeaderElectionContract extends LeadershipContract {
     void bodyWithoutAThreadMayCloseItsOwnElection() {
         assumeRealTime();
         List<LeaderElection> own = new CopyOnWriteArrayList<>();
-        LeaderElection.AsyncBody body = leadership -> {
+        AsyncLeaseTask<Leadership> body = leadership -> {
             own.get(0).close();
             return CompletableFuture.completedFuture(null);
         };
         startAndAwaitEnd(
-                open("a")
-                        .leaderElectionAsync(
-                                NAME,
-                                body,
-                                OPTIONS.toBuilder().closeGrace(PATIENTLY).build()),
+                LeaderElection.builder(NAME)
+                        .asyncTask(body)
+                        .closeTimeout(PATIENTLY)
+                        .build(open("a")),
                 own);
     }
 
     private void startAndAwaitEnd(LeaderElection election, List<LeaderElection> own) {
         own.add(election);
         election.start();
-        eventually(() -> election.state().equals(new Candidate.State.Closed(true)), "it has closed itself");
+        eventually(() -> Closings.isClosedCleanly(election), "it has closed itself");
     }
 
     /** The body has to be told to stop, on the very thread that closes. */
@@ -547,15 +529,15 @@ public abstract class LeaderElectionContract extends LeadershipContract {
         assumeRealTime();
         OneThread callbacks = new OneThread();
         Quorate client = open("a", options -> options.callbackExecutor(callbacks));
-        LeaderElection election = client.leaderElectionAsync(
-                NAME,
-                new ManualBody(log, true),
-                OPTIONS.toBuilder().closeGrace(PATIENTLY).build());
+        LeaderElection election = LeaderElection.builder(NAME)
+                .asyncTask(new ManualBody(log, true))
+                .closeTimeout(PATIENTLY)
+                .build(client);
         election.onElected(leadership -> client.close());
 
         election.start();
 
-        eventually(() -> election.state().equals(new Candidate.State.Closed(true)), "the body has ended");
+        eventually(() -> Closings.isClosedCleanly(election), "the body has ended");
     }
 
     @Test
@@ -566,7 +548,7 @@ public abstract class LeaderElectionContract extends LeadershipContract {
 
         election.start();
 
-        eventually(() -> election.state().equals(new Candidate.State.Closed(true)), "it has closed itself");
+        eventually(() -> Closings.isClosedCleanly(election), "it has closed itself");
     }
 
     private void logTerms(LeaderElection election) {
@@ -576,8 +558,13 @@ public abstract class LeaderElectionContract extends LeadershipContract {
         });
     }
 
-    private LeaderElection started(String owner, ManualBody body, LeaderElectionOptions options) {
-        LeaderElection election = open(owner).leaderElectionAsync(NAME, body, options);
+    private LeaderElection started(String owner, ManualBody body) {
+        return started(owner, body, builder -> builder);
+    }
+
+    private LeaderElection started(String owner, ManualBody body, UnaryOperator<LeaderElection.Builder> change) {
+        LeaderElection election =
+                change.apply(LeaderElection.builder(NAME).asyncTask(body)).build(open(owner));
         record(election);
         election.start();
         return election;

@@ -9,16 +9,16 @@ import io.quorate.CommitFailedException;
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.Quorate;
+import io.quorate.QuorateException;
 import io.quorate.SessionClosedException;
 import io.quorate.TimeoutExceededException;
-import io.quorate.leader.Candidate;
 import io.quorate.leader.LeaderLatch;
-import io.quorate.leader.LeaderLatchOptions;
 import io.quorate.leader.Leadership;
 import io.quorate.lease.Contender;
 import io.quorate.lease.Lease;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.Lease.SuspensionPolicy;
+import io.quorate.recipe.RecipeState;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
@@ -58,7 +58,7 @@ public abstract class LeaderLatchContract extends LeadershipContract {
     @Test
     void onlyCandidateLeads() {
         LeaderLatch latch = open("a").leaderLatch(NAME);
-        assertThat(latch.state()).isEqualTo(new Candidate.State.Idle());
+        assertThat(latch.state()).isEqualTo(RecipeState.NEW);
         assertThat(latch.hasLeadership()).isFalse();
 
         latch.start();
@@ -71,7 +71,7 @@ public abstract class LeaderLatchContract extends LeadershipContract {
                 .isPositive()
                 .isLessThanOrEqualTo(fixture().sessionTimeout());
         assertThat(latch.leadership()).contains(leadership);
-        assertThat(latch.state()).isEqualTo(new Candidate.State.Leading(leadership));
+        assertThat(latch.state()).isEqualTo(RecipeState.ACTIVE);
     }
 
     @Test
@@ -91,7 +91,7 @@ public abstract class LeaderLatchContract extends LeadershipContract {
             term = leadership.term();
             for (LeaderLatch later : latches.subList(i + 1, latches.size())) {
                 assertThat(later.hasLeadership()).isFalse();
-                eventually(() -> later.state() instanceof Candidate.State.Waiting, "it knows that it waits");
+                eventually(() -> later.isWaiting(), "it knows that it waits");
             }
             await(latches.get(i).closeAsync());
         }
@@ -138,8 +138,9 @@ public abstract class LeaderLatchContract extends LeadershipContract {
         assertThat(a.hasLeadership()).isFalse();
         assertThat(stale.isHeld()).isFalse();
         assertThat(stale.shouldStop()).isTrue();
-        assertThat(a.state()).isEqualTo(new Candidate.State.Closed(true));
+        assertThat(a.state()).isIn(RecipeState.CLOSING, RecipeState.CLOSED);
         await(closed);
+        assertThat(a.state()).isEqualTo(RecipeState.CLOSED);
         assertThat(leads(b).term()).isGreaterThan(stale.term());
         eventually(() -> toldToA.ends().equals(List.of(stale)), "a's callback is told");
         assertThat(toldToA.losses()).isEmpty();
@@ -242,8 +243,7 @@ public abstract class LeaderLatchContract extends LeadershipContract {
     @Test
     void leaderAnnouncesItsAddress() {
         String address = "10.0.0.7:8080";
-        LeaderLatch a = open("a")
-                .leaderLatch(NAME, LeaderLatchOptions.builder().address(address).build());
+        LeaderLatch a = LeaderLatch.builder(NAME).address(address).build(open("a"));
         a.start();
         leads(a);
 
@@ -252,7 +252,7 @@ public abstract class LeaderLatchContract extends LeadershipContract {
                 .extracting(Contender::owner, Contender::address)
                 .containsExactly("a", Optional.of(address));
         for (String bad : List.of("", "one\ntwo", "x".repeat(256))) {
-            assertThatThrownBy(() -> LeaderLatchOptions.builder().address(bad).build())
+            assertThatThrownBy(() -> LeaderLatch.builder(NAME).address(bad))
                     .isInstanceOf(IllegalArgumentException.class);
         }
     }
@@ -477,7 +477,7 @@ public abstract class LeaderLatchContract extends LeadershipContract {
         fixture().stopService();
         eventually(() -> session.state() != SessionState.CONNECTED, "the connection is lost");
         eventually(() -> !first.isHeld(), "the proof has ended");
-        assertThat(latch.state()).isNotInstanceOfAny(Candidate.State.Failed.class, Candidate.State.Closed.class);
+        assertThat(latch.state()).isIn(RecipeState.JOINING, RecipeState.ACTIVE);
         fixture().startService();
 
         eventually(latch::hasLeadership, "it leads again");
@@ -535,12 +535,9 @@ public abstract class LeaderLatchContract extends LeadershipContract {
 
         assertThat(leadership.isHeld()).isFalse();
         assertThat(await(heldAtGrant)).isFalse();
-        eventually(() -> a.state().equals(new Candidate.State.Closed(true)), "the latch is closed");
+        eventually(() -> Closings.isClosedCleanly(a), "the latch is closed");
         eventually(() -> recorder.losses().size() == 1, "the loss is told");
-        LeaderLatch late = client.leaderLatch(NAME);
-        late.start();
-        eventually(() -> late.state().equals(new Candidate.State.Closed(true)), "a closed client has none");
-        assertThatThrownBy(late::start)
+        assertThatThrownBy(() -> client.leaderLatch(NAME))
                 .isInstanceOf(SessionClosedException.class)
                 .hasMessageContaining("this client is closed");
         assertThatThrownBy(() -> await(a.awaitAsync()))
@@ -577,9 +574,9 @@ public abstract class LeaderLatchContract extends LeadershipContract {
         TermRecorder recorder = record(latch);
         latch.start();
 
-        eventually(() -> latch.state() instanceof Candidate.State.Failed, "it has given up");
+        eventually(() -> latch.state() == RecipeState.FAILED, "it has given up");
 
-        assertThat(((Candidate.State.Failed) latch.state()).cause())
+        assertThat((QuorateException) latch.lastFailure().orElseThrow())
                 .matches(CommitFailedException.Reason.PARENT_IS_OWNED::isReasonOf, "PARENT_IS_OWNED");
         eventually(() -> recorder.failures().size() == 1, "the failure is told");
         assertThatThrownBy(() -> await(latch.awaitAsync()))
@@ -587,7 +584,7 @@ public abstract class LeaderLatchContract extends LeadershipContract {
                 .cause()
                 .matches(CommitFailedException.Reason.PARENT_IS_OWNED::isReasonOf, "PARENT_IS_OWNED");
         latch.close();
-        assertThat(latch.state()).isEqualTo(new Candidate.State.Closed(true));
+        assertThat(latch).matches(Closings::isClosedCleanly);
     }
 
     @Test
@@ -672,8 +669,7 @@ public abstract class LeaderLatchContract extends LeadershipContract {
     }
 
     private static LeaderLatch latch(Quorate client, SuspensionPolicy policy) {
-        return client.leaderLatch(
-                NAME, LeaderLatchOptions.builder().suspensionPolicy(policy).build());
+        return LeaderLatch.builder(NAME).suspensionPolicy(policy).build(client);
     }
 
     private TermRecorder record(LeaderLatch latch) {

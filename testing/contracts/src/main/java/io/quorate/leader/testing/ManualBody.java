@@ -1,7 +1,7 @@
 package io.quorate.leader.testing;
 
-import io.quorate.leader.LeaderElection;
 import io.quorate.leader.Leadership;
+import io.quorate.lease.AsyncLeaseTask;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -9,7 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /** A body that ends when a test says so, and remembers each of its runs. */
-final class ManualBody implements LeaderElection.AsyncBody {
+final class ManualBody implements AsyncLeaseTask<Leadership> {
 
     /** One run. */
     static final class Run {
@@ -39,7 +39,7 @@ final class ManualBody implements LeaderElection.AsyncBody {
     }
 
     @Override
-    public CompletionStage<?> lead(Leadership leadership) {
+    public CompletionStage<?> run(Leadership leadership) {
         Run run = new Run(leadership);
         log.add("body begins");
         leadership.onStop(() -> {

@@ -13,13 +13,11 @@ import io.quorate.breaker.CircuitBreaker.ManualOverride;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
-import io.quorate.job.JobOptions;
 import io.quorate.job.JobSnapshot;
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
 import io.quorate.job.testing.ManualClock;
 import io.quorate.leader.LeaderElection;
-import io.quorate.leader.LeaderElectionOptions;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.leader.Leadership;
 import io.quorate.leader.testing.TermRecorder;
@@ -209,16 +207,14 @@ public abstract class CallbackExecutorContract extends RecipeContract {
     void electionRunsAndStopsABodyInEachTerm() {
         fixture().require(Fault.DELETE_RAW);
         List<Leadership> runs = new CopyOnWriteArrayList<>();
-        LeaderElection election = openErratic("a")
-                .leaderElectionAsync(
-                        NAME,
-                        leadership -> {
-                            CompletableFuture<Void> end = new CompletableFuture<>();
-                            leadership.onStop(() -> end.complete(null));
-                            runs.add(leadership);
-                            return end;
-                        },
-                        LeaderElectionOptions.builder().build());
+        LeaderElection election = LeaderElection.builder(NAME)
+                .asyncTask(leadership -> {
+                    CompletableFuture<Void> end = new CompletableFuture<>();
+                    leadership.onStop(() -> end.complete(null));
+                    runs.add(leadership);
+                    return end;
+                })
+                .build(openErratic("a"));
         recorder.follow(election);
         election.start();
         for (int round = 1; round <= ROUNDS; round++) {
@@ -258,14 +254,13 @@ public abstract class CallbackExecutorContract extends RecipeContract {
         ManualClock clock = new ManualClock(Instant.parse("2026-01-01T00:00:00Z"));
         List<Instant> dueTimes = new CopyOnWriteArrayList<>();
         Quorate client = openErratic("a");
-        ScheduledJob job = client.scheduledJobAsync(
-                NAME,
-                Schedule.every(Duration.ofMinutes(1)),
-                run -> {
+        ScheduledJob job = ScheduledJob.builder(NAME, Schedule.every(Duration.ofMinutes(1)))
+                .asyncTask(run -> {
                     dueTimes.add(run.dueAt());
                     return CompletableFuture.completedFuture(null);
-                },
-                JobOptions.builder().clock(clock).build());
+                })
+                .clock(clock)
+                .build(client);
         Watcher<JobSnapshot> watcher = open("b").watchJob(NAME);
         job.start();
         for (int round = 1; round <= ROUNDS; round++) {

@@ -20,9 +20,9 @@ import io.quorate.discovery.Endpoint;
 import io.quorate.discovery.ServiceRegistration;
 import io.quorate.group.GroupSnapshot;
 import io.quorate.group.Membership;
-import io.quorate.job.JobOptions;
 import io.quorate.job.JobSnapshot;
 import io.quorate.job.Schedule;
+import io.quorate.job.ScheduledJob;
 import io.quorate.lease.Contender;
 import io.quorate.lease.LockLease;
 import io.quorate.lease.QueueView;
@@ -64,11 +64,9 @@ public abstract class CatalogContract extends RecipeContract {
         client.semaphore("shop/semaphore").acquireAsync();
         client.leaderLatch("shop/leadership").start();
         client.joinGroup("shop/group", Bytes.EMPTY);
-        client.scheduledJobAsync(
-                        "shop/job",
-                        Schedule.every(LONG),
-                        run -> CompletableFuture.completedFuture(null),
-                        JobOptions.builder().build())
+        ScheduledJob.builder("shop/job", Schedule.every(LONG))
+                .asyncTask(run -> CompletableFuture.completedFuture(null))
+                .build(client)
                 .start();
         client.shardOwnerAsync(
                         "shop/shards",
@@ -145,11 +143,9 @@ public abstract class CatalogContract extends RecipeContract {
                 operator.admin().watchConfigs();
         Watcher<SortedMap<String, List<Instance>>> instances = operator.admin().watchConfigInstances();
 
-        a.scheduledJobAsync(
-                        "shop/report",
-                        Schedule.every(LONG),
-                        run -> CompletableFuture.completedFuture(null),
-                        JobOptions.builder().build())
+        ScheduledJob.builder("shop/report", Schedule.every(LONG))
+                .asyncTask(run -> CompletableFuture.completedFuture(null))
+                .build(a)
                 .start();
         Membership member = a.joinGroup("shop/workers", Bytes.EMPTY);
         a.shardOwnerAsync(

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
-import io.quorate.leader.Candidate;
 import io.quorate.leader.LeaderElection;
-import io.quorate.leader.LeaderElectionOptions;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.leader.Leadership;
+import io.quorate.leader.testing.Closings;
 import io.quorate.lease.Acquirable;
 import io.quorate.lease.Lease;
 import io.quorate.lease.LockLease;
+import io.quorate.recipe.RecipeState;
 import io.quorate.spi.testing.Fault;
 import io.quorate.testing.RecipeContract;
 import java.util.List;
@@ -88,21 +88,19 @@ public abstract class FinishedLeaseContract extends RecipeContract {
         await(latch.closeAsync());
 
         assertReleased(term);
-        assertThat(latch.state()).isInstanceOf(Candidate.State.Closed.class);
+        assertThat(latch.state()).isEqualTo(RecipeState.CLOSED);
     }
 
     @Test
     void termOfABodyThatHasEndedIsReleased() {
         List<Leadership> terms = new CopyOnWriteArrayList<>();
         CompletableFuture<Void> end = new CompletableFuture<>();
-        LeaderElection election = open("a")
-                .leaderElectionAsync(
-                        NAME,
-                        leadership -> {
-                            terms.add(leadership);
-                            return end;
-                        },
-                        LeaderElectionOptions.builder().build());
+        LeaderElection election = LeaderElection.builder(NAME)
+                .asyncTask(leadership -> {
+                    terms.add(leadership);
+                    return end;
+                })
+                .build(open("a"));
         election.start();
         eventually(() -> !terms.isEmpty(), "the body runs");
         end.complete(null);
@@ -111,7 +109,7 @@ public abstract class FinishedLeaseContract extends RecipeContract {
 
         await(election.closeAsync());
 
-        assertThat(election.state()).isEqualTo(new Candidate.State.Closed(true));
+        assertThat(election).matches(Closings::isClosedCleanly);
     }
 
     @Test

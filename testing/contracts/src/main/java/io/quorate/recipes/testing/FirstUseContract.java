@@ -9,7 +9,6 @@ import io.quorate.breaker.CircuitBreaker.ManualOverride;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.leader.LeaderElection;
-import io.quorate.leader.LeaderElectionOptions;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.lease.Acquirable;
 import io.quorate.lease.LockLease;
@@ -168,14 +167,13 @@ public abstract class FirstUseContract extends RecipeContract {
             AtomicInteger running = new AtomicInteger();
             List<Integer> seen = new CopyOnWriteArrayList<>();
             List<LeaderElection> elections = all.stream()
-                    .map(client -> client.leaderElectionAsync(
-                            name,
-                            leadership -> {
+                    .map(client -> LeaderElection.builder(name)
+                            .asyncTask(leadership -> {
                                 seen.add(running.incrementAndGet());
                                 running.decrementAndGet();
                                 return CompletableFuture.completedFuture(null);
-                            },
-                            LeaderElectionOptions.builder().build()))
+                            })
+                            .build(client))
                     .toList();
             elections.forEach(LeaderElection::start);
             eventually(() -> seen.size() >= CLIENTS, "bodies run");

@@ -12,11 +12,9 @@ import io.quorate.discovery.Endpoint;
 import io.quorate.discovery.ServiceBalancer;
 import io.quorate.discovery.ServiceRegistration;
 import io.quorate.group.Membership;
-import io.quorate.job.JobOptions;
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
 import io.quorate.leader.LeaderElection;
-import io.quorate.leader.LeaderElectionOptions;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.lease.Acquirable;
 import io.quorate.lease.LockLease;
@@ -195,10 +193,9 @@ record RecipeUse(String label, Promise promise, Rival rival, Call call) {
 
     private static CompletableFuture<Object> runElection(Quorate client, String name) {
         CompletableFuture<Object> led = new CompletableFuture<>();
-        LeaderElection election = client.leaderElectionAsync(
-                name,
-                leadership -> completedFuture(led.complete(name)),
-                LeaderElectionOptions.builder().build());
+        LeaderElection election = LeaderElection.builder(name)
+                .asyncTask(leadership -> completedFuture(led.complete(name)))
+                .build(client);
         election.onFailed(led::completeExceptionally);
         election.start();
         return closing(led, election::closeAsync);
@@ -213,13 +210,10 @@ record RecipeUse(String label, Promise promise, Rival rival, Call call) {
 
     /** Returns a job that runs only on request. */
     static ScheduledJob job(Quorate client, String name, CompletableFuture<Object> ran) {
-        return client.scheduledJobAsync(
-                name,
-                Schedule.every(Duration.ofDays(1)),
-                run -> completedFuture(ran.complete(name)),
-                JobOptions.builder()
-                        .clock(() -> Instant.parse("2026-01-01T12:00:00Z"))
-                        .build());
+        return ScheduledJob.builder(name, Schedule.every(Duration.ofDays(1)))
+                .asyncTask(run -> completedFuture(ran.complete(name)))
+                .clock(() -> Instant.parse("2026-01-01T12:00:00Z"))
+                .build(client);
     }
 
     private static CompletableFuture<Object> serveShards(Quorate client, String name) {

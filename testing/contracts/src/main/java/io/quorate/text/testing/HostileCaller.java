@@ -1,7 +1,7 @@
 package io.quorate.text.testing;
 
 import io.quorate.Key;
-import io.quorate.leader.LeaderElection;
+import io.quorate.lease.LeaseTask;
 import io.quorate.spi.Session;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
@@ -117,7 +117,7 @@ final class HostileCaller {
     /** Whether a method blocks its caller, or starts a thread, which takes no part in virtual time. */
     private static boolean blocks(Method method) {
         return List.of(method.getExceptionTypes()).contains(InterruptedException.class)
-                || List.of(method.getParameterTypes()).contains(LeaderElection.Body.class);
+                || List.of(method.getParameterTypes()).contains(LeaseTask.class);
     }
 
     /** Calls the public constructors and static methods of a class that take text. */

@@ -3,11 +3,11 @@ package io.quorate.job.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
-import io.quorate.job.JobOptions.MissedRuns;
 import io.quorate.job.JobSnapshot.Outcome;
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
-import io.quorate.leader.Candidate;
+import io.quorate.job.ScheduledJob.MissedRuns;
+import io.quorate.leader.testing.Closings;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.testing.BackendFixture;
@@ -223,7 +223,7 @@ final class JobOutageTest extends JobContract {
         pass(2);
 
         assertThat(closed).isDone();
-        assertThat(job.state()).isEqualTo(new Candidate.State.Closed(false));
+        assertThat(job).matches(Closings::isClosedByForce);
     }
 
     @Test

@@ -1,0 +1,106 @@
+package io.quorate.job;
+
+import io.quorate.internal.EscapingLogger;
+import io.quorate.job.JobSnapshot.Outcome;
+import io.quorate.leader.Leadership;
+import io.quorate.recipe.Backoff;
+import io.quorate.recipe.Failures;
+import io.quorate.recipe.Timer;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** Runs the user's task for one claimed due time, and again after failures. Confined to the job's serial executor. */
+final class Execution {
+
+    private static final Logger log = EscapingLogger.of(Execution.class);
+
+    /**
+     * How an execution ended.
+     *
+     * @param failure the last failure of the task; {@code null} if it has succeeded, or has obeyed the request to stop
+     */
+    record Result(Outcome outcome, @Nullable Throwable failure) {}
+
+    private final Job job;
+    private final Leadership term;
+    private final Instant dueAt;
+    private final Timer timer;
+    private final Backoff delays;
+    private final CompletableFuture<Result> result = new CompletableFuture<>();
+    private int retriesLeft;
+    private volatile boolean hasBegun;
+
+    /** The failure after which the execution pauses at the moment. */
+    private @Nullable Throwable retriedFailure;
+
+    Execution(Job job, Leadership term, Instant dueAt) {
+        this.job = job;
+        this.term = term;
+        this.dueAt = dueAt;
+        this.timer = new Timer(job.context(), job.serialExecutor());
+        this.delays = new Backoff(job.settings().retryDelay(), ChronoUnit.FOREVER.getDuration());
+        this.retriesLeft = job.settings().retries();
+    }
+
+    /** Starts the task. The future completes on the serial executor, and never fails. */
+    CompletableFuture<Result> start(boolean isRepeated) {
+        attempt(isRepeated);
+        return result;
+    }
+
+    /** Returns whether the user's code was called. */
+    boolean hasBegun() {
+        return hasBegun;
+    }
+
+    /** Cancels further retries. A task that runs continues. */
+    void stopRetrying() {
+        retriesLeft = 0;
+        if (retriedFailure != null) {
+            timer.cancel();
+            result.complete(new Result(Outcome.FAILED, retriedFailure));
+        }
+    }
+
+    private void attempt(boolean isRepeated) {
+        retriedFailure = null;
+        var unused = job.task()
+                .start(new RunLease(job, term, dueAt, isRepeated), () -> hasBegun = true)
+                .whenComplete((done, thrown) -> job.serialExecutor().execute(() -> ended(thrown)));
+    }
+
+    private void ended(@Nullable Throwable thrown) {
+        if (thrown == null) {
+            result.complete(new Result(Outcome.SUCCEEDED, null));
+            return;
+        }
+        Throwable cause = Failures.cause(thrown);
+        if (term.shouldStop()) {
+            boolean isCancelled = cause instanceof CancellationException || cause instanceof InterruptedException;
+            result.complete(new Result(Outcome.STOPPED, isCancelled ? null : cause));
+        } else if (retriesLeft > 0) {
+            retryLater(cause);
+        } else {
+            result.complete(new Result(Outcome.FAILED, cause));
+        }
+    }
+
+    private void retryLater(Throwable cause) {
+        Duration delay = delays.next();
+        log.warn("Scheduled job '{}' failed in its run of {}, and tries again in {}", job.name(), dueAt, delay, cause);
+        retriesLeft--;
+        retriedFailure = cause;
+        timer.set(delay, () -> {
+            if (term.shouldStop()) {
+                stopRetrying();
+            } else {
+                attempt(true);
+            }
+        });
+    }
+}

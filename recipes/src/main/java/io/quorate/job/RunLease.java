@@ -1,0 +1,51 @@
+package io.quorate.job;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.Subscription;
+import io.quorate.leader.ForwardingLeadership;
+import io.quorate.leader.Leadership;
+import io.quorate.recipe.Listeners;
+import java.time.Instant;
+import java.util.function.Consumer;
+
+/** The term of an instance, as the task of its run sees it. */
+final class RunLease extends ForwardingLeadership implements JobRun {
+
+    private final Instant dueAt;
+    private final boolean isRepeated;
+    private final Listeners<Long> stop;
+    private final Listeners<LossCause> loss;
+
+    RunLease(Job job, Leadership term, Instant dueAt, boolean isRepeated) {
+        super("the run of scheduled job '" + job.name() + "'", term);
+        this.dueAt = dueAt;
+        this.isRepeated = isRepeated;
+        // On the executor that calls an asynchronous task, so that the task and its listeners never overlap.
+        this.stop = new Listeners<>(description(), job.serialExecutor());
+        this.loss = new Listeners<>(description(), job.serialExecutor());
+        term.onStop(() -> stop.complete(term.token()));
+        term.onLost(loss::complete);
+    }
+
+    @Override
+    public Subscription onStop(Runnable callback) {
+        requireNonNull(callback, "callback");
+        return stop.add(token -> callback.run());
+    }
+
+    @Override
+    public Subscription onLost(Consumer<LossCause> callback) {
+        return loss.add(callback);
+    }
+
+    @Override
+    public Instant dueAt() {
+        return dueAt;
+    }
+
+    @Override
+    public boolean isRepeated() {
+        return isRepeated;
+    }
+}

@@ -1,0 +1,90 @@
+package io.quorate.leader;
+
+import io.quorate.lease.LeaseTask;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Runs the blocking tasks of one term, and interrupts them when the term has to stop. The interrupt reaches only the
+ * task, and nothing that its thread does later. Safe for use by many threads.
+ */
+final class TaskThreads {
+
+    private final Executor executor;
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Set<Thread> running = new HashSet<>();
+    private boolean isStopped;
+
+    TaskThreads(Executor executor) {
+        this.executor = executor;
+    }
+
+    /** See {@link Leadership#runOnThread}. */
+    CompletableFuture<Void> run(LeaseTask<? super Leadership> task, Leadership term) {
+        CompletableFuture<Void> result = new CompletableFuture<>();
+        try {
+            executor.execute(() -> run(task, term, result));
+        } catch (Throwable e) {
+            result.completeExceptionally(e);
+        }
+        return result;
+    }
+
+    private void run(LeaseTask<? super Leadership> task, Leadership term, CompletableFuture<Void> result) {
+        if (!locked(() -> !isStopped && running.add(Thread.currentThread()))) {
+            result.cancel(false);
+            return;
+        }
+        Throwable failure = null;
+        try {
+            task.run(term);
+        } catch (Throwable e) {
+            failure = e;
+        }
+        boolean wasStopped = locked(this::leave);
+        if (failure == null) {
+            result.complete(null);
+        } else if (wasStopped && !(failure instanceof Error)) {
+            // An interrupted task may end with any exception.
+            result.cancel(false);
+        } else {
+            result.completeExceptionally(failure);
+        }
+    }
+
+    /** Clears an interrupt that was meant for the task. Returns whether the task was asked to stop. */
+    private boolean leave() {
+        running.remove(Thread.currentThread());
+        boolean unused = Thread.interrupted();
+        return isStopped;
+    }
+
+    /** Interrupts the tasks that run, and lets no other one begin. */
+    void stop() {
+        lock.lock();
+        try {
+            isStopped = true;
+            running.forEach(Thread::interrupt);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Returns whether the calling thread runs a task. */
+    boolean isCurrent() {
+        return locked(() -> running.contains(Thread.currentThread()));
+    }
+
+    private boolean locked(BooleanSupplier action) {
+        lock.lock();
+        try {
+            return action.getAsBoolean();
+        } finally {
+            lock.unlock();
+        }
+    }
+}
