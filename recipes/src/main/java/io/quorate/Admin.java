@@ -5,9 +5,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.barrier.DistributedBarrier;
 import io.quorate.barrier.DistributedCountDownLatch;
-import io.quorate.breaker.BreakerProjection;
 import io.quorate.breaker.BreakerSnapshot;
-import io.quorate.breaker.Breakers;
+import io.quorate.breaker.CircuitBreaker;
 import io.quorate.client.AdminRequests;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.discovery.ServiceRegistration;
@@ -166,7 +165,7 @@ public final class Admin {
             case ATOMIC_VALUE -> List.of(AtomicValue.ROOT);
             case ID_GENERATOR -> List.of(IdGenerator.ROOT);
             case CONFIG -> List.of(ConfigPublisher.ROOT);
-            case CIRCUIT_BREAKER -> List.of(Breakers.ROOT);
+            case CIRCUIT_BREAKER -> List.of(CircuitBreaker.ROOT);
         };
     }
 
@@ -234,7 +233,7 @@ public final class Admin {
      * @throws SessionClosedException if the client is closed
      */
     public Watcher<SortedMap<String, BreakerSnapshot>> watchCircuitBreakers() {
-        return watchAll("circuit breakers", Breakers.ROOT, BreakerProjection::new);
+        return CircuitBreaker.watchAll(context);
     }
 
     /**

@@ -4,9 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.barrier.DistributedBarrier;
 import io.quorate.barrier.DistributedCountDownLatch;
-import io.quorate.breaker.Breakers;
 import io.quorate.breaker.CircuitBreaker;
-import io.quorate.breaker.CircuitBreakerOptions;
 import io.quorate.client.ClientLifecycle;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigWatcher;
@@ -80,7 +78,6 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     private final ClientLifecycle lifecycle;
     private final RecipeContext context;
     private final Admin admin;
-    private final Breakers breakers;
     private final TaskQueues taskQueues;
     private final ShardLoads shardLoads = new ShardLoads();
 
@@ -88,7 +85,6 @@ public final class Quorate implements RecipeHost, AutoCloseable {
         this.lifecycle = lifecycle;
         this.context = lifecycle.context();
         this.admin = new Admin(context, lifecycle.adminRequests());
-        this.breakers = new Breakers(context);
         this.taskQueues = new TaskQueues(context);
     }
 
@@ -135,27 +131,14 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Returns the circuit breaker of the given name, whatever its options. If this client has none, starts one with the
-     * default options. See {@link #circuitBreaker(String, CircuitBreakerOptions)}.
+     * Returns the circuit breaker of the given name, which all clients on the same backend and namespace share. If this
+     * client has none, starts one with the default options. {@link CircuitBreaker#of(RecipeHost, String,
+     * io.quorate.breaker.CircuitBreakerOptions)} takes others.
      *
      * @throws SessionClosedException if this client is closed
      */
     public CircuitBreaker circuitBreaker(String name) {
-        context.ensureOpen();
-        return breakers.get(name);
-    }
-
-    /**
-     * Returns the circuit breaker of the given name, which all clients on the same backend and namespace share. Each
-     * call returns the same object. Does not wait for the shared state.
-     *
-     * @throws IllegalArgumentException if the breaker began with other options in this client. The predicates are not
-     *     compared, because a lambda may be another object each time
-     * @throws SessionClosedException if this client is closed
-     */
-    public CircuitBreaker circuitBreaker(String name, CircuitBreakerOptions options) {
-        context.ensureOpen();
-        return breakers.get(name, options);
+        return CircuitBreaker.of(this, name);
     }
 
     /**

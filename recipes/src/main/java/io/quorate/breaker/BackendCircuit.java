@@ -9,7 +9,8 @@ import io.quorate.QuorateListener;
 import io.quorate.Subscription;
 import io.quorate.breaker.BackendHealth.Sign;
 import io.quorate.internal.EscapingLogger;
-import io.quorate.recipe.SerialExecutor;
+import io.quorate.recipe.Listeners;
+import io.quorate.recipe.Timer;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.Read;
@@ -17,14 +18,13 @@ import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.Ticker;
 import java.time.Duration;
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -38,12 +38,12 @@ import org.slf4j.Logger;
  * timer moves to another one. A refused operation also does overdue work, so a blocked event loop does not keep the
  * circuit open.
  */
-public final class BackendCircuit {
+final class BackendCircuit {
 
     private static final Logger log = EscapingLogger.of(BackendCircuit.class);
 
     /** The key that a probe reads. It need not exist. */
-    private static final Key PROBED = Breakers.ROOT;
+    private static final Key PROBED = CircuitBreaker.ROOT;
 
     /**
      * The number of successive checks that must find too few members, so that an election does not open the circuit.
@@ -56,16 +56,17 @@ public final class BackendCircuit {
     private final GuardedBackendOptions options;
     private final Ticker ticker;
     private final LongAdder refused = new LongAdder();
-    private final List<Consumer<BreakerEvent.Changed>> listeners = new CopyOnWriteArrayList<>();
+    /** One list for each subscription, because each has an executor of its own. */
+    private final List<Listeners<BreakerEvent.Changed>> listeners = new ArrayList<>();
+
     private final CallbackLock lock = new CallbackLock();
-    private final Set<Session> sessions = new LinkedHashSet<>();
+    /** The open sessions, each with a timer on its event loop. Only the timer of the oldest is set. */
+    private final Map<Session, Timer> sessions = new LinkedHashMap<>();
 
     private volatile long lastNanos;
     private volatile Status status;
     private volatile @Nullable BackendView lastView;
 
-    private Subscription timer = () -> {};
-    private @Nullable Session timerOf;
     private long checkDueNanos;
     private boolean checking;
     private int badChecks;
@@ -75,31 +76,31 @@ public final class BackendCircuit {
     /**
      * The state of the circuit.
      *
-     * @param reason the reason for the phase, for people
+     * @param reason the reason for the state, for people
      * @param dueNanos the time at which the next probe begins or the present step of a probe ends; unused while the
      *     circuit is closed
-     * @param window the operations since the phase began
+     * @param window the operations since the state began
      */
-    private record Status(Phase phase, String reason, long dueNanos, OperationWindow window) {
+    private record Status(CircuitState circuitState, String reason, long dueNanos, OperationWindow window) {
 
         boolean isClosed() {
-            return phase instanceof Phase.Closed;
+            return circuitState instanceof CircuitState.Closed;
         }
     }
 
     /** Creates a closed circuit. */
-    public BackendCircuit(Backend backend, GuardedBackendOptions options, Ticker ticker) {
+    BackendCircuit(Backend backend, GuardedBackendOptions options, Ticker ticker) {
         this.backend = backend;
         this.options = options;
         this.ticker = ticker;
         long now = nanos();
-        this.status = new Status(Phase.INITIAL, "nothing is wrong", now, newWindow(now));
+        this.status = new Status(CircuitState.INITIAL, "nothing is wrong", now, newWindow(now));
         this.checkDueNanos = now + options.describeInterval().toNanos();
     }
 
     private OperationWindow newWindow(long now) {
         return new OperationWindow(
-                options.slowThreshold().toNanos(), options.rollingWindow().toNanos(), now);
+                options.minimumResponseTime().toNanos(), options.rollingWindow().toNanos(), now);
     }
 
     // ---------------------------------------------------------------- operations
@@ -131,7 +132,7 @@ public final class BackendCircuit {
 
     private OperationWindow.@Nullable Bucket enterNextSecond(long now) {
         return lock.call(() -> {
-            judgeOperations(now);
+            evaluateOperations(now);
             return status.isClosed() ? status.window().advance(now) : null;
         });
     }
@@ -144,7 +145,7 @@ public final class BackendCircuit {
         return new BackendUnavailableException(
                 BackendUnavailableException.Reason.UNREACHABLE,
                 "the guard of backend '" + options.name() + "' is "
-                        + seen.phase().state() + ", because " + seen.reason()
+                        + seen.circuitState().state() + ", because " + seen.reason()
                         + "; the operation was not sent, try again in " + retryAfter.toMillis() + " ms",
                 retryAfter,
                 null);
@@ -157,21 +158,21 @@ public final class BackendCircuit {
     /** Counts the end of an operation. */
     void ended(OperationWindow.Bucket bucket, long begunNanos, @Nullable Throwable failure) {
         long now = nanos();
-        boolean tookLong = now - begunNanos >= options.slowThreshold().toNanos();
+        boolean tookLong = now - begunNanos >= options.minimumResponseTime().toNanos();
         boolean bad = bucket.end(BackendHealth.sign(failure), tookLong);
         if (bad && status.window() == bucket.window()) {
-            lock.run(() -> judgeOperations(now));
+            lock.run(() -> evaluateOperations(now));
         }
     }
 
     /** Returns the state of the circuit, for display. */
-    public GuardedBackend.View view() {
+    GuardedBackend.View view() {
         return lock.call(() -> {
             Status seen = status;
             return new GuardedBackend.View(
                     options.name(),
-                    seen.phase().state(),
-                    seen.phase().epoch(),
+                    seen.circuitState().state(),
+                    seen.circuitState().epoch(),
                     seen.reason(),
                     seen.window().counts(nanos()),
                     refused.sum(),
@@ -180,18 +181,36 @@ public final class BackendCircuit {
         });
     }
 
-    /** Registers a listener; see {@link io.quorate.breaker.GuardedBackend#onChange}. */
-    public Subscription onChange(Consumer<? super BreakerEvent.Changed> listener, Executor executor) {
-        SerialExecutor serial = new SerialExecutor(toString(), executor);
-        Consumer<BreakerEvent.Changed> registered = event -> serial.execute(() -> listener.accept(event));
-        listeners.add(registered);
-        return () -> listeners.remove(registered);
+    /** Registers a listener; see {@link GuardedBackend#onChange}. */
+    Subscription onChange(Consumer<? super BreakerEvent.Changed> listener, Executor executor) {
+        Listeners<BreakerEvent.Changed> own = lock.newListeners(toString(), executor);
+        Subscription subscription = lock.call(() -> {
+            if (closed) {
+                throw new IllegalStateException(this + " is closed; create another");
+            }
+            listeners.add(own);
+            return own.add(listener, changeFrom(status.circuitState()));
+        });
+        return () -> {
+            subscription.close();
+            lock.run(() -> listeners.remove(own));
+        };
+    }
+
+    private BreakerEvent.Changed changeFrom(CircuitState before) {
+        CircuitState now = status.circuitState();
+        return new BreakerEvent.Changed(
+                QuorateListener.Event.familyOf(options.name()),
+                before.state(),
+                now.state(),
+                now.epoch(),
+                status.reason());
     }
 
     // ---------------------------------------------------------------- sessions
 
     /** Returns a guarded session as soon as the given one is open. Cancelling one future cancels the other. */
-    public CompletableFuture<Session> guard(CompletableFuture<Session> opening) {
+    CompletableFuture<Session> guard(CompletableFuture<Session> opening) {
         CompletableFuture<Session> result = new CompletableFuture<>();
         opening.whenComplete((session, failure) -> {
             if (session == null) {
@@ -214,7 +233,7 @@ public final class BackendCircuit {
     private void adopt(Session session) {
         session.onState(state -> forgetIfEnded(session, state));
         lock.run(() -> {
-            sessions.add(session);
+            sessions.put(session, new Timer(session, lock::run));
             advance(nanos());
         });
         // It may have ended before the registration.
@@ -224,8 +243,9 @@ public final class BackendCircuit {
     private void forgetIfEnded(Session session, SessionState state) {
         if (state.isTerminal()) {
             lock.run(() -> {
-                sessions.remove(session);
-                if (session == timerOf) {
+                Timer timer = sessions.remove(session);
+                if (timer != null) {
+                    timer.cancel();
                     rearm(nanos());
                 }
             });
@@ -233,10 +253,6 @@ public final class BackendCircuit {
     }
 
     // ---------------------------------------------------------------- time
-
-    private void timerFired() {
-        lock.run(() -> advance(nanos()));
-    }
 
     /** Does the work that is due. Called under the lock. */
     private void advance(long now) {
@@ -247,33 +263,31 @@ public final class BackendCircuit {
         boolean due = now >= seen.dueNanos();
         if (seen.isClosed()) {
             checkMembersIfDue(now);
-            judgeOperations(now);
-        } else if (due && seen.phase() instanceof Phase.Open) {
-            move(new Phase.WaitOver(), "a probe is under way after " + seen.reason(), now);
-            long epoch = status.phase().epoch();
+            evaluateOperations(now);
+        } else if (due && seen.circuitState() instanceof CircuitState.Open) {
+            move(new CircuitState.WaitOver(), "a probe is under way after " + seen.reason(), now);
+            long epoch = status.circuitState().epoch();
             lock.afterRelease(() -> probe(epoch));
         } else if (due) {
-            move(new Phase.ProbeFailed(), "the probe was not answered in time", now);
+            move(new CircuitState.ProbeFailed(), "the probe was not answered in time", now);
         }
         rearm(now);
     }
 
-    /** Sets the timer on the event loop of an open session. Called under the lock. */
+    /**
+     * Sets the timer of the oldest session. If that session has just ended, its listener calls this method again in a
+     * moment. Called under the lock.
+     */
     private void rearm(long now) {
-        timer.close();
-        timer = () -> {};
-        timerOf = null;
-        long due = status.isClosed() ? checkDueNanos : status.dueNanos();
-        for (Session session : sessions) {
-            if (closed || timerOf != null) {
-                return;
-            }
-            try {
-                timer = session.eventLoop().schedule(this::timerFired, Duration.ofNanos(Math.max(0, due - now)));
-                timerOf = session;
-            } catch (RejectedExecutionException e) {
-                // The session has just ended; its listener is called in a moment.
-            }
+        if (sessions.isEmpty()) {
+            return;
+        }
+        Timer timer = sessions.values().iterator().next();
+        if (closed) {
+            timer.cancel();
+        } else {
+            long due = status.isClosed() ? checkDueNanos : status.dueNanos();
+            timer.set(Duration.ofNanos(Math.max(0, due - now)), () -> advance(nanos()));
         }
     }
 
@@ -288,24 +302,24 @@ public final class BackendCircuit {
             checked(Optional.of("the backend did not describe itself in time"), now);
         } else {
             checking = true;
-            long epoch = status.phase().epoch();
-            lock.afterRelease(() -> describe(epoch, complaint -> {
+            long epoch = status.circuitState().epoch();
+            lock.afterRelease(() -> describe(epoch, problem -> {
                 checking = false;
-                checked(complaint, nanos());
+                checked(problem, nanos());
             }));
         }
     }
 
-    private void checked(Optional<String> complaint, long now) {
-        badChecks = complaint.isPresent() ? badChecks + 1 : 0;
+    private void checked(Optional<String> problem, long now) {
+        badChecks = problem.isPresent() ? badChecks + 1 : 0;
         if (badChecks >= BAD_CHECKS_BEFORE_OPEN && status.isClosed()) {
-            move(new Phase.ThresholdCrossed(), complaint.orElse(""), now);
+            move(new CircuitState.ThresholdCrossed(), problem.orElse(""), now);
         }
     }
 
     /**
-     * Checks the members, and passes a complaint on under the lock, if there is one. Ignores an answer that arrives
-     * after the state has changed. Must not be called under the lock.
+     * Checks the members, and passes a problem on under the lock, if there is one. Ignores an answer that arrives after
+     * the state has changed. Must not be called under the lock.
      */
     private void describe(long epoch, Consumer<Optional<String>> then) {
         CompletableFuture<BackendView> description;
@@ -315,23 +329,23 @@ public final class BackendCircuit {
             description = CompletableFuture.failedFuture(e);
         }
         description.whenComplete((view, failure) -> lock.run(() -> {
-            if (status.phase().epoch() != epoch || closed) {
+            if (status.circuitState().epoch() != epoch || closed) {
                 return;
             }
             if (view == null) {
                 then.accept(Optional.of("the backend does not describe itself: " + failure));
             } else {
                 lastView = view;
-                then.accept(BackendHealth.complaint(view, options));
+                then.accept(BackendHealth.problem(view, options));
             }
         }));
     }
 
     /** Opens the circuit if too many operations fail. Called under the lock. */
-    private void judgeOperations(long now) {
+    private void evaluateOperations(long now) {
         if (status.isClosed() && !closed) {
-            BackendHealth.complaint(status.window().counts(now), options)
-                    .ifPresent(complaint -> move(new Phase.ThresholdCrossed(), complaint, now));
+            BackendHealth.problem(status.window().counts(now), options)
+                    .ifPresent(problem -> move(new CircuitState.ThresholdCrossed(), problem, now));
         }
     }
 
@@ -340,13 +354,13 @@ public final class BackendCircuit {
     private void probe(long epoch) {
         describe(
                 epoch,
-                complaint -> complaint.ifPresentOrElse(why -> probed(epoch, Optional.of(why)), () -> probeRead(epoch)));
+                problem -> problem.ifPresentOrElse(why -> probed(epoch, Optional.of(why)), () -> probeRead(epoch)));
     }
 
     /** Lets an open session make a read that only a quorum can answer. */
     private void probeRead(long epoch) {
         lock.run(() -> {
-            if (status.phase().epoch() != epoch || closed) {
+            if (status.circuitState().epoch() != epoch || closed) {
                 return;
             }
             Status seen = status;
@@ -356,7 +370,10 @@ public final class BackendCircuit {
                 return;
             }
             status = new Status(
-                    seen.phase(), seen.reason(), now + options.slowThreshold().toNanos(), seen.window());
+                    seen.circuitState(),
+                    seen.reason(),
+                    now + options.minimumResponseTime().toNanos(),
+                    seen.window());
             rearm(now);
             Session reader = reader();
             lock.afterRelease(() -> {
@@ -372,7 +389,7 @@ public final class BackendCircuit {
 
     private @Nullable Session reader() {
         Session any = null;
-        for (Session session : sessions) {
+        for (Session session : sessions.keySet()) {
             if (session.state() == SessionState.CONNECTED) {
                 return session;
             }
@@ -390,7 +407,7 @@ public final class BackendCircuit {
         }
         CompletableFuture<Optional<Entry>> sent = read;
         lock.run(() -> {
-            if (status.phase().epoch() == epoch) {
+            if (status.circuitState().epoch() == epoch) {
                 probeRead = sent;
             }
         });
@@ -407,9 +424,9 @@ public final class BackendCircuit {
         });
     }
 
-    private void probed(long epoch, Optional<String> complaint) {
+    private void probed(long epoch, Optional<String> problem) {
         lock.run(() -> {
-            if (status.phase().epoch() == epoch && !closed) {
+            if (status.circuitState().epoch() == epoch && !closed) {
                 long now = nanos();
                 if (now >= status.dueNanos()) {
                     // The answer is late, although no timer has noticed that yet.
@@ -417,8 +434,8 @@ public final class BackendCircuit {
                     return;
                 }
                 move(
-                        complaint.isEmpty() ? new Phase.ProbePassed(0) : new Phase.ProbeFailed(),
-                        complaint.orElse("a probe succeeded"),
+                        problem.isEmpty() ? new CircuitState.ProbePassed(0) : new CircuitState.ProbeFailed(),
+                        problem.orElse("a probe succeeded"),
                         now);
             }
         });
@@ -427,30 +444,29 @@ public final class BackendCircuit {
     // ---------------------------------------------------------------- the state
 
     /** Changes the state. Called under the lock. */
-    private void move(Phase.Trigger trigger, String reason, long now) {
-        Phase before = status.phase();
-        Phase after = Phase.next(before, trigger, PROBES_NEEDED);
+    private void move(CircuitState.Trigger trigger, String reason, long now) {
+        CircuitState before = status.circuitState();
+        CircuitState after = CircuitState.next(before, trigger, PROBES_NEEDED);
         status = new Status(after, reason, now + stepNanos(after), newWindow(now));
         badChecks = 0;
         checking = false;
         checkDueNanos = now + options.describeInterval().toNanos();
         CompletableFuture<?> abandoned = probeRead;
         probeRead = CompletableFuture.completedFuture(null);
-        BreakerEvent.Changed event = new BreakerEvent.Changed(
-                QuorateListener.Event.familyOf(options.name()), before.state(), after.state(), after.epoch(), reason);
+        BreakerEvent.Changed event = changeFrom(before);
         lock.afterRelease(() -> {
             abandoned.cancel(false);
             log.info("The guard of backend '{}' is {} now: {}", options.name(), after.state(), reason);
         });
-        listeners.forEach(listener -> lock.report(() -> listener.accept(event)));
+        listeners.forEach(each -> each.notify(event));
         rearm(now);
     }
 
-    /** Returns the longest duration of a phase, or of its first step. */
-    private long stepNanos(Phase phase) {
-        if (phase instanceof Phase.Open open) {
-            long most = options.maximumOpenDuration().toNanos();
-            long wait = options.openDuration().toNanos();
+    /** Returns the longest duration of a state, or of its first step. */
+    private long stepNanos(CircuitState circuitState) {
+        if (circuitState instanceof CircuitState.Open open) {
+            long most = options.maximumOpenCircuitDuration().toNanos();
+            long wait = options.openCircuitDuration().toNanos();
             for (int round = 0; round < open.round() && wait < most; round++) {
                 wait *= 2;
             }
@@ -460,7 +476,7 @@ public final class BackendCircuit {
     }
 
     /** Stops judging and probing. */
-    public void close() {
+    void close() {
         lock.run(() -> {
             closed = true;
             rearm(nanos());

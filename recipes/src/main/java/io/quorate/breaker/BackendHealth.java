@@ -26,7 +26,7 @@ final class BackendHealth {
     private BackendHealth() {}
 
     /** Returns the reason why the members are unhealthy, or empty if enough of them serve. */
-    static Optional<String> complaint(BackendView view, GuardedBackendOptions options) {
+    static Optional<String> problem(BackendView view, GuardedBackendOptions options) {
         int known = view.members().size();
         int needed = options.minimumServingMembers() == 0 ? known / 2 + 1 : options.minimumServingMembers();
         long serving = view.members().stream()
@@ -49,7 +49,7 @@ final class BackendHealth {
     }
 
     /** Returns the reason why the operations of a window are unhealthy, or empty if they are healthy. */
-    static Optional<String> complaint(CallCounts counts, GuardedBackendOptions options) {
+    static Optional<String> problem(CallCounts counts, GuardedBackendOptions options) {
         long bad = counts.failures() + counts.slow();
         if (counts.calls() < options.requestVolumeThreshold() || bad < options.failureRatio() * counts.calls()) {
             return Optional.empty();

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The entries of a breaker in the backend, as of one revision. Guarded by the lock of the circuit.
  *
  * <pre>
- *   {root}/state              the {@link Agreement}, persistent
+ *   {root}/state              the {@link SharedState}, persistent
  *   {root}/windows/{session}  the {@link PublishedWindow} of an instance, owned by its session
  *   {root}/permits/{epoch}-{slot}  the permit of one probe, owned by the session of its instance
  * </pre>
@@ -36,7 +36,7 @@ final class BreakerEntries {
     private final Map<Key, Permit> permits = new HashMap<>();
 
     private @Nullable Entry state;
-    private @Nullable Agreement agreement = Agreement.INITIAL;
+    private @Nullable SharedState sharedState = SharedState.INITIAL;
     private long revision;
 
     /**
@@ -67,7 +67,7 @@ final class BreakerEntries {
      * @throws io.quorate.InvalidKeyException if the name breaks the grammar of keys
      */
     static Key rootOf(String name) {
-        return RecipeKeys.of(Breakers.ROOT, name);
+        return RecipeKeys.of(CircuitBreaker.ROOT, name);
     }
 
     static Key stateKey(Key root) {
@@ -112,7 +112,7 @@ final class BreakerEntries {
         Key key = entry.key();
         if (key.equals(stateKey)) {
             state = entry;
-            agreement = decoded(entry);
+            sharedState = decoded(entry);
         } else if (key.isChildOf(windowsKey)) {
             PublishedWindow.decode(entry.value())
                     .ifPresentOrElse(
@@ -125,9 +125,9 @@ final class BreakerEntries {
         }
     }
 
-    private static @Nullable Agreement decoded(Entry entry) {
+    private static @Nullable SharedState decoded(Entry entry) {
         try {
-            return Agreement.decode(entry.value());
+            return SharedState.decode(entry.value());
         } catch (IllegalArgumentException e) {
             return null;
         }
@@ -136,7 +136,7 @@ final class BreakerEntries {
     private void removed(Key key) {
         if (key.equals(stateKey)) {
             state = null;
-            agreement = Agreement.INITIAL;
+            sharedState = SharedState.INITIAL;
         }
         windows.remove(key);
         permits.remove(key);
@@ -144,18 +144,18 @@ final class BreakerEntries {
 
     /** Returns the shared state, or null if this version does not understand it. */
     @Nullable
-    Agreement agreement() {
-        return agreement;
+    SharedState sharedState() {
+        return sharedState;
     }
 
-    /** Returns the shared phase, or null if this version does not understand it. */
+    /** Returns the shared state, or null if this version does not understand it. */
     @Nullable
-    Phase phase() {
-        return agreement == null ? null : agreement.phase();
+    CircuitState circuitState() {
+        return sharedState == null ? null : sharedState.circuitState();
     }
 
     boolean isOverridden() {
-        return agreement != null && agreement.override() != null;
+        return sharedState != null && sharedState.override() != null;
     }
 
     /** Returns the entry of the shared state, or null if there is none. */
@@ -225,7 +225,7 @@ final class BreakerEntries {
 
     /** Returns what users see; empty if there is nothing, or if this version does not understand the shared state. */
     Optional<BreakerSnapshot> snapshot() {
-        Agreement shared = agreement;
+        SharedState shared = sharedState;
         if (shared == null || isEmpty()) {
             return Optional.empty();
         }
@@ -234,7 +234,10 @@ final class BreakerEntries {
                 .map(entry -> entry.getValue().window().view())
                 .toList();
         return Optional.of(new BreakerSnapshot(
-                shared.phase().state(), shared.phase().epoch(), Optional.ofNullable(shared.override()), all));
+                shared.circuitState().state(),
+                shared.circuitState().epoch(),
+                Optional.ofNullable(shared.override()),
+                all));
     }
 
     Map<Key, Permit> permits() {

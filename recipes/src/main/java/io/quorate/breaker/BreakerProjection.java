@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Computes what users see of a circuit breaker. That is nothing if this version does not understand its state. */
-public final class BreakerProjection implements Projection<BreakerSnapshot> {
+final class BreakerProjection implements Projection<BreakerSnapshot> {
 
     private static final BreakerSnapshot NOTHING =
             new BreakerSnapshot(CircuitBreaker.State.CLOSED, 0, Optional.empty(), List.of());
@@ -16,7 +16,7 @@ public final class BreakerProjection implements Projection<BreakerSnapshot> {
     private BreakerEntries entries;
 
     /** Creates a projection of a breaker without entries. */
-    public BreakerProjection(Key root) {
+    BreakerProjection(Key root) {
         this.root = root;
         this.entries = new BreakerEntries(root);
     }

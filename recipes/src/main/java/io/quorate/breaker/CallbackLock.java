@@ -1,10 +1,12 @@
 package io.quorate.breaker;
 
+import io.quorate.recipe.Listeners;
 import io.quorate.recipe.SerialExecutor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,15 @@ final class CallbackLock {
         // Threads that release the lock one after the other may get here in another order, so each runs the oldest
         // report.
         afterRelease(() -> reporting.execute(() -> reports.remove().run()));
+    }
+
+    /**
+     * Returns listeners that are added and notified under the lock, which orders their events. They run on the given
+     * executor after the release, one at a time.
+     */
+    <E> Listeners<E> newListeners(String description, Executor executor) {
+        Executor serial = new SerialExecutor(description, executor);
+        return new Listeners<>(description, task -> report(() -> serial.execute(task)));
     }
 
     /** Runs an action under the lock. */

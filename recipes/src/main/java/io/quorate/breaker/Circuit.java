@@ -1,15 +1,21 @@
 package io.quorate.breaker;
 
+import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.Key;
 import io.quorate.QuorateListener;
+import io.quorate.Subscription;
 import io.quorate.breaker.CircuitBreaker.Authority;
 import io.quorate.breaker.CircuitBreaker.CallCounts;
 import io.quorate.breaker.CircuitBreaker.ManualOverride;
 import io.quorate.breaker.CircuitBreaker.State;
 import io.quorate.internal.Durations;
+import io.quorate.internal.EscapingLogger;
+import io.quorate.recipe.Listeners;
 import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.SessionLoop;
+import io.quorate.recipe.Timer;
 import io.quorate.spi.Session;
 import io.quorate.spi.Ticker;
 import java.time.Duration;
@@ -19,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * The state of a shared circuit breaker in one instance: combines the shared state with the calls of this instance, and
@@ -28,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  * code runs under it.
  */
 final class Circuit {
+
+    private static final Logger log = EscapingLogger.of(Circuit.class);
 
     /** The interval at which an instance starts a new bucket, publishes its calls, and checks what depends on time. */
     static final Duration TICK = Duration.ofSeconds(1);
@@ -51,7 +60,11 @@ final class Circuit {
     private final Key root;
     private final RecipeContext context;
     private final Ticker ticker;
-    private final Consumer<CircuitBreaker.Change> listeners;
+    private final Listeners<CircuitBreaker.Change> listeners;
+    private final SessionLoop sessions;
+    /** Replaces the timer of the session while there is none. */
+    private final Timer ticksWithoutSession;
+
     private final LongAdder rejected = new LongAdder();
     private final CallSampler sampler = new CallSampler();
     private final CallbackLock lock = new CallbackLock();
@@ -65,31 +78,27 @@ final class Circuit {
     private long windowSinceNanos;
 
     /** The connection to the shared state, or null while there is no session. */
-    private @Nullable Participation participation;
+    private @Nullable StateSync sync;
 
-    private boolean attaching;
-    private boolean inSight;
-    private Agreement agreement = Agreement.INITIAL;
+    private boolean wasInSync;
+    private SharedState sharedState = SharedState.INITIAL;
     private long stateRevision;
-    private long phaseSeenNanos;
+    private long stateSeenNanos;
     private long overrideSeenNanos;
     private int ticksOver;
     private long reportedRejections;
     private @Nullable ManualOverride reportedOverride;
 
-    Circuit(
-            String name,
-            Key root,
-            RecipeContext context,
-            CircuitBreakerOptions options,
-            Ticker ticker,
-            Consumer<CircuitBreaker.Change> listeners) {
+    Circuit(String name, Key root, RecipeContext context, CircuitBreakerOptions options, Ticker ticker) {
         this.name = name;
         this.root = root;
         this.context = context;
         this.options = options;
         this.ticker = ticker;
-        this.listeners = listeners;
+        String description = printable("circuit breaker '" + name + "'");
+        this.listeners = lock.newListeners(description, context.callbackExecutor());
+        this.sessions = new SessionLoop(context, this::locked, this::attach, failure -> tickWithoutSession());
+        this.ticksWithoutSession = new Timer(context, this::locked);
         long now = nanos();
         this.lastTickNanos = now;
         this.windowSinceNanos = now;
@@ -123,10 +132,7 @@ final class Circuit {
     /** Runs an overdue tick, if there is no timer for it. */
     void poke(long now) {
         if (now - lastTickNanos >= TICK_NANOS) {
-            locked(() -> {
-                tick(now);
-                attach();
-            });
+            locked(() -> tick(now));
         }
     }
 
@@ -150,7 +156,7 @@ final class Circuit {
                 return null;
             }
             if (gate.authority() == Authority.CLUSTER) {
-                return participation == null ? null : participation.takeProbe(now);
+                return sync == null ? null : sync.takeProbe(now);
             }
             LocalCircuit.Slot slot = local.take(now, options);
             return slot == null ? null : new LocalProbe(slot);
@@ -169,9 +175,9 @@ final class Circuit {
                     name,
                     current.state(),
                     current.authority(),
-                    agreement.phase().epoch(),
-                    participation == null ? 0 : participation.revision(),
-                    Optional.ofNullable(agreement.override()),
+                    sharedState.circuitState().epoch(),
+                    sync == null ? 0 : sync.revision(),
+                    Optional.ofNullable(sharedState.override()),
                     window.counts(),
                     rejected.sum(),
                     passes ? Optional.empty() : Optional.of(retryAfter(current, now)));
@@ -186,14 +192,14 @@ final class Circuit {
 
     void start() {
         var unused = context.onClose(this::clientCloses);
-        locked(this::attach);
+        locked(sessions::connect);
     }
 
     /** Passes the age of an override on to the successor of this instance. Does not wait for the backend. */
     private CompletableFuture<Void> clientCloses() {
         locked(() -> {
-            if (participation != null) {
-                participation.storeOverrideAge(nanos(), TICK);
+            if (sync != null) {
+                sync.storeOverrideAge(nanos(), TICK);
             }
         });
         return CompletableFuture.completedFuture(null);
@@ -207,41 +213,42 @@ final class Circuit {
             rotate(now);
             if (switched) {
                 forgetCalls(now);
-                if (participation != null && !next.enabled()) {
-                    participation.withdraw();
+                if (sync != null && !next.enabled()) {
+                    sync.withdraw();
                 }
             }
             update();
         });
     }
 
-    /** Asks for a session, if there is none. A closed client has none, and the breaker then decides alone. */
-    private void attach() {
-        if (attaching || participation != null) {
+    private void attach(Session session) {
+        if (sync == null) {
+            sessions.succeeded();
+            ticksWithoutSession.cancel();
+            sync = new StateSync(this, session, name, root);
+            sync.begin();
+            update();
+        }
+    }
+
+    /** Lets time pass for the listeners while there is no session. On a closed client, only calls drive the ticks. */
+    private void tickWithoutSession() {
+        if (sync != null || context.isClosed()) {
             return;
         }
-        attaching = true;
-        context.session().whenComplete((live, failure) -> locked(() -> attached(live)));
-    }
-
-    private void attached(@Nullable Session live) {
-        attaching = false;
-        if (live != null) {
-            participation = new Participation(this, live, name, root);
-            participation.begin();
-        }
-        if (participation == null && !context.isClosed()) {
-            context.schedule(TICK, () -> locked(this::tryAgain));
-        }
-        update();
-    }
-
-    /** Replaces the timer of the session while there is none. */
-    private void tryAgain() {
-        if (participation == null) {
+        ticksWithoutSession.set(TICK, () -> {
+            tickWithoutSession();
             tick(nanos());
-            attach();
-        }
+            if (context.openSession() != null) {
+                // Another recipe has opened a session, so there is no reason to sit out the back-off.
+                sessions.connect();
+            }
+        });
+    }
+
+    /** Adds a listener, which receives the current state first. */
+    Subscription onChange(Consumer<? super CircuitBreaker.Change> listener) {
+        return lock.call(() -> listeners.add(listener, changeFrom(gate)));
     }
 
     // ---------------------------------------------------------------- the shared state
@@ -252,25 +259,25 @@ final class Circuit {
      * @param createRevision the revision at which the state was created; 0 if it does not exist. It shows whether an
      *     operator has deleted the state, after which the epochs start again
      */
-    void agreed(Agreement seen, long createRevision, long now) {
+    void onSharedState(SharedState seen, long createRevision, long now) {
         boolean isAnotherState = createRevision != 0 && stateRevision != 0 && createRevision != stateRevision;
-        boolean otherPhase =
-                isAnotherState || seen.phase().epoch() != agreement.phase().epoch();
+        boolean otherEpoch = isAnotherState
+                || seen.circuitState().epoch() != sharedState.circuitState().epoch();
         stateRevision = createRevision;
-        if (otherPhase) {
-            phaseSeenNanos = now;
+        if (otherEpoch) {
+            stateSeenNanos = now;
             resetWindow(now);
         }
-        if (isAnotherState || seen.overrides() != agreement.overrides()) {
+        if (isAnotherState || seen.overrides() != sharedState.overrides()) {
             overrideSeenNanos = now;
             if (seen.override() != null && seen.override().mode() != ManualOverride.Mode.METRICS_ONLY) {
                 forgetCalls(now);
             }
         }
         overrideSeenNanos = Math.min(overrideSeenNanos, now - seen.elapsed().toNanos());
-        agreement = seen;
-        inSight = true;
-        if (otherPhase || !(seen.phase() instanceof Phase.Closed)) {
+        sharedState = seen;
+        wasInSync = true;
+        if (otherEpoch || !(seen.circuitState() instanceof CircuitState.Closed)) {
             local.reset(now);
         }
         update();
@@ -278,25 +285,25 @@ final class Circuit {
 
     /** Called when this instance no longer sees the shared state. */
     void detached(long now) {
-        if (!inSight) {
+        if (!wasInSync) {
             update();
             return;
         }
-        inSight = false;
-        if (agreement.phase() instanceof Phase.Open open) {
-            local.openSince(open.round(), phaseSeenNanos);
-        } else if (agreement.phase() instanceof Phase.HalfOpen half) {
+        wasInSync = false;
+        if (sharedState.circuitState() instanceof CircuitState.Open open) {
+            local.openSince(open.round(), stateSeenNanos);
+        } else if (sharedState.circuitState() instanceof CircuitState.HalfOpen half) {
             local.openSince(half.round(), now);
         }
         update();
     }
 
     /** Called when the session has ended. */
-    void ended(Participation former) {
-        if (participation == former) {
-            participation = null;
+    void ended(StateSync former) {
+        if (sync == former) {
+            sync = null;
             detached(nanos());
-            attach();
+            sessions.connect();
         }
     }
 
@@ -305,10 +312,10 @@ final class Circuit {
         lastTickNanos = now;
         rotate(now);
         local.advance(now, options);
-        if (participation != null) {
-            participation.tick(now);
+        if (sync != null) {
+            sync.tick(now);
         }
-        judgeAlone(now);
+        evaluateAlone(now);
         update();
     }
 
@@ -316,8 +323,8 @@ final class Circuit {
         return window.counts();
     }
 
-    long phaseSeenNanos() {
-        return phaseSeenNanos;
+    long stateSeenNanos() {
+        return stateSeenNanos;
     }
 
     /** Returns for how long the override has held, as far as this instance knows. */
@@ -326,7 +333,7 @@ final class Circuit {
     }
 
     long overrideEndsNanos() {
-        ManualOverride override = agreement.override();
+        ManualOverride override = sharedState.override();
         return override == null
                 ? Long.MAX_VALUE
                 : overrideSeenNanos + Durations.capped(override.timeToLive()).toNanos();
@@ -334,10 +341,12 @@ final class Circuit {
 
     // ---------------------------------------------------------------- decisions
 
-    private void judgeAlone(long now) {
+    private void evaluateAlone(long now) {
         boolean shared = seesTheSharedState();
-        boolean mayOpen = options.enabled() && agreement.override() == null && local.phase() instanceof Phase.Closed;
-        if (!mayOpen || (shared && !(agreement.phase() instanceof Phase.Closed))) {
+        boolean mayOpen = options.enabled()
+                && sharedState.override() == null
+                && local.circuitState() instanceof CircuitState.Closed;
+        if (!mayOpen || (shared && !(sharedState.circuitState() instanceof CircuitState.Closed))) {
             ticksOver = 0;
             return;
         }
@@ -347,18 +356,18 @@ final class Circuit {
             }
             return;
         }
-        ticksOver = requireNonNull(participation).decision().alone() ? ticksOver + 1 : 0;
+        ticksOver = requireNonNull(sync).decision().alone() ? ticksOver + 1 : 0;
         if (ticksOver >= TICKS_BEFORE_ALONE) {
             local.trip(now);
         }
     }
 
     private boolean seesTheSharedState() {
-        return participation != null && participation.isInStep();
+        return sync != null && sync.isInSync();
     }
 
     private void localChanged() {
-        if (local.phase() instanceof Phase.Closed) {
+        if (local.circuitState() instanceof CircuitState.Closed) {
             // The calls that opened the circuit would open it again.
             resetWindow(nanos());
         }
@@ -391,7 +400,7 @@ final class Circuit {
         long rejections = rejected.sum() - reportedRejections;
         reportedRejections += rejections;
         if (counts.calls() + rejections > 0) {
-            report(new BreakerEvent.Calls(
+            emit(new BreakerEvent.Calls(
                     QuorateListener.Event.familyOf(name),
                     counts.calls() - counts.failures(),
                     counts.failures(),
@@ -403,33 +412,44 @@ final class Circuit {
     /** Publishes the gate that follows from the present state, and reports a change. */
     void update() {
         Gate before = gate;
-        Gate next = decide(nanos());
-        gate = next;
-        ManualOverride override = agreement.override();
-        if (!before.sameStateAs(next) || !Objects.equals(override, reportedOverride)) {
+        gate = decide(nanos());
+        ManualOverride override = sharedState.override();
+        if (!before.sameStateAs(gate) || !Objects.equals(override, reportedOverride)) {
             reportedOverride = override;
-            CircuitBreaker.Change change = new CircuitBreaker.Change(
-                    name, before.state(), next.state(), next.authority(), next.epoch(), Optional.ofNullable(override));
-            lock.report(() -> listeners.accept(change));
-            report(new BreakerEvent.Changed(
-                    QuorateListener.Event.familyOf(name),
-                    change.from(),
-                    change.to(),
-                    change.epoch(),
-                    reasonOf(change)));
+            report(changeFrom(before));
         }
     }
 
-    /** Returns the reason of a change, for people. */
-    static String reasonOf(CircuitBreaker.Change change) {
-        return "decided by " + change.authority()
+    private CircuitBreaker.Change changeFrom(Gate before) {
+        Gate now = gate;
+        return new CircuitBreaker.Change(
+                name,
+                before.state(),
+                now.state(),
+                now.authority(),
+                now.epoch(),
+                Optional.ofNullable(sharedState.override()));
+    }
+
+    private void report(CircuitBreaker.Change change) {
+        if (context.isClosed()) {
+            // Its callback executor takes no tasks.
+            return;
+        }
+        String reason = "decided by " + change.authority()
                 + change.override()
                         .map(held -> ", overridden: " + held.reason())
                         .orElse("");
+        if (change.from() != change.to()) {
+            lock.report(() -> log.info(
+                    "Circuit breaker '{}' is {} now, and was {}; {}", name, change.to(), change.from(), reason));
+        }
+        listeners.notify(change);
+        emit(new BreakerEvent.Changed(
+                QuorateListener.Event.familyOf(name), change.from(), change.to(), change.epoch(), reason));
     }
 
-    /** The callback executor of a closed client takes no events. */
-    private void report(QuorateListener.Event event) {
+    private void emit(BreakerEvent event) {
         if (!context.isClosed()) {
             lock.report(() -> context.emit(event));
         }
@@ -441,17 +461,17 @@ final class Circuit {
         }
         boolean shared = seesTheSharedState();
         Authority alone = shared ? Authority.INSTANCE : Authority.DETACHED;
-        ManualOverride override = agreement.override();
+        ManualOverride override = sharedState.override();
         if (override != null && (shared || now < overrideEndsNanos())) {
             return overridden(override, shared ? Authority.CLUSTER : alone);
         }
-        if (shared && !(agreement.phase() instanceof Phase.Closed)) {
-            return of(agreement.phase(), Authority.CLUSTER, phaseSeenNanos);
+        if (shared && !(sharedState.circuitState() instanceof CircuitState.Closed)) {
+            return of(sharedState.circuitState(), Authority.CLUSTER, stateSeenNanos);
         }
-        if (local.phase() instanceof Phase.Closed) {
-            return of(local.phase(), shared ? Authority.CLUSTER : alone, now);
+        if (local.circuitState() instanceof CircuitState.Closed) {
+            return of(local.circuitState(), shared ? Authority.CLUSTER : alone, now);
         }
-        return of(local.phase(), alone, local.sinceNanos());
+        return of(local.circuitState(), alone, local.sinceNanos());
     }
 
     private Gate overridden(ManualOverride override, Authority authority) {
@@ -462,12 +482,15 @@ final class Circuit {
         };
     }
 
-    private Gate of(Phase phase, Authority authority, long sinceNanos) {
-        if (phase instanceof Phase.Open open) {
-            return gate(Gate.Way.REJECT, phase.state(), authority, sinceNanos + open.waitNanos(options));
+    private Gate of(CircuitState circuitState, Authority authority, long sinceNanos) {
+        if (circuitState instanceof CircuitState.Open open) {
+            return gate(Gate.Way.REJECT, circuitState.state(), authority, sinceNanos + open.waitNanos(options));
         }
         return gate(
-                phase instanceof Phase.HalfOpen ? Gate.Way.PROBE : Gate.Way.PASS, phase.state(), authority, sinceNanos);
+                circuitState instanceof CircuitState.HalfOpen ? Gate.Way.PROBE : Gate.Way.PASS,
+                circuitState.state(),
+                authority,
+                sinceNanos);
     }
 
     private Gate gate(Gate.Way way, State state, Authority authority, long dueNanos) {
@@ -480,13 +503,13 @@ final class Circuit {
                 way,
                 state,
                 authority,
-                agreement.phase().epoch(),
+                sharedState.circuitState().epoch(),
                 window.newest(),
                 slow.isZero() ? Long.MAX_VALUE : slow.toNanos(),
                 timedOneIn(window.callsOfLastSecond()),
                 dueNanos,
                 reason,
-                participation == null);
+                sync == null);
     }
 
     /**

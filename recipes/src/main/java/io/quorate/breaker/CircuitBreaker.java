@@ -1,11 +1,20 @@
 package io.quorate.breaker;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.BackendUnavailableException;
+import io.quorate.InvalidKeyException;
+import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
+import io.quorate.SessionClosedException;
 import io.quorate.Subscription;
+import io.quorate.Watcher;
 import io.quorate.internal.Printable;
+import io.quorate.recipe.Projection;
+import io.quorate.recipe.RecipeHost;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -35,12 +44,53 @@ import org.jspecify.annotations.Nullable;
  * {@link #view()} says so. When the instance sees the shared state again, that state counts. If it is closed and the
  * instance has opened in the meantime, the breaker stays open for this instance until its own probes have succeeded.
  *
- * <p>All code of a client that asks for one name gets the same object, which needs no closing: it works until the
- * client is closed, and by its own calls after that. Each instance counts durations from the moment at which it saw a
- * state, so wall clocks are never compared. Instances may have different options, for example during a deployment; each
- * judges by its own. Safe for use by many threads.
+ * <p><b>After its client is closed</b> the breaker continues to protect calls, and judges by those of this instance.
+ * {@link #view()} and {@link #reconfigure} work as before. Listeners receive no more changes. {@link #onChange} and the
+ * methods for overrides throw {@link SessionClosedException}, or fail their future with it.
+ *
+ * <p>All code of a client that asks for one name gets the same object, which needs no closing. Each instance counts
+ * durations from the moment at which it saw a state, so wall clocks are never compared. Instances may have different
+ * options, for example during a deployment; each judges by its own. Safe for use by many threads.
  */
 public interface CircuitBreaker {
+
+    /** The key above the entries of all circuit breakers. */
+    Key ROOT = Key.of("/breakers");
+
+    /**
+     * Returns the client's circuit breaker of a name, whatever its options. If the client has none, starts one with the
+     * default options. Does not wait for the shared state.
+     *
+     * @throws InvalidKeyException if the name breaks the grammar of keys
+     * @throws SessionClosedException if the client is closed
+     */
+    static CircuitBreaker of(RecipeHost host, String name) {
+        return BreakerRegistry.of(host).get(name);
+    }
+
+    /**
+     * Returns the client's circuit breaker of a name. If the client has none, starts one with the given options. Does
+     * not wait for the shared state.
+     *
+     * @throws IllegalArgumentException if the breaker began with other options in this client. The predicates are not
+     *     compared, because a lambda may be another object each time
+     * @throws InvalidKeyException if the name breaks the grammar of keys
+     * @throws SessionClosedException if the client is closed
+     */
+    static CircuitBreaker of(RecipeHost host, String name, CircuitBreakerOptions options) {
+        return BreakerRegistry.of(host).get(name, options);
+    }
+
+    /**
+     * Watches what the instances of each circuit breaker share: its state, and the calls of each instance. The state
+     * maps the names of the breakers that were ever open or have calls. For tools, which need no breaker of their own.
+     *
+     * @throws SessionClosedException if the client is closed
+     */
+    static Watcher<SortedMap<String, BreakerSnapshot>> watchAll(RecipeHost host) {
+        return host.context()
+                .watch("all circuit breakers", ROOT.toString(), ROOT, Projection.byName(ROOT, BreakerProjection::new));
+    }
 
     /** Returns the name that all instances share. */
     String name();
@@ -89,6 +139,7 @@ public interface CircuitBreaker {
 
     /** Returns a callable that makes the call through this breaker each time. */
     default <T extends @Nullable Object> Callable<T> decorateCallable(Callable<T> call) {
+        requireNonNull(call, "call");
         return () -> execute(call);
     }
 
@@ -101,6 +152,7 @@ public interface CircuitBreaker {
     /** Returns a supplier that makes the asynchronous call through this breaker each time. */
     default <T extends @Nullable Object> Supplier<CompletableFuture<T>> decorateAsync(
             Supplier<? extends CompletionStage<T>> call) {
+        requireNonNull(call, "call");
         return () -> executeAsync(call);
     }
 
@@ -136,10 +188,13 @@ public interface CircuitBreaker {
     void clearOverride() throws InterruptedException;
 
     /**
-     * Registers a listener of changes. The callback executor of the client calls it for each later change, in order. If
-     * it throws, the client logs that.
+     * Registers a listener of changes. The callback executor of the client calls it for the current state first, with
+     * {@code from} equal to {@code to}, and then for each change, in order. If it throws, the client logs that.
+     *
+     * @return closes to end the calls, including those that already wait for the executor
+     * @throws SessionClosedException if the client is closed
      */
-    Subscription onChange(Consumer<Change> listener);
+    Subscription onChange(Consumer<? super Change> listener);
 
     /** The state of a circuit breaker. */
     enum State {
@@ -224,7 +279,8 @@ public interface CircuitBreaker {
      *
      * @param name the name of the breaker
      * @param from the state before
-     * @param to the state after; equal to {@code from} if only the authority or the override changed
+     * @param to the state after; equal to {@code from} in the first call of a listener, and if only the authority or
+     *     the override changed
      * @param authority the instances that decided the state after
      * @param epoch the number of the shared state, as last seen
      * @param override the override that holds now, if there is one
@@ -287,6 +343,7 @@ public interface CircuitBreaker {
 
         /** Checks the ranges stated above. */
         public ManualOverride {
+            requireNonNull(mode, "mode");
             if (reason.isBlank()) {
                 throw new IllegalArgumentException(
                         "the reason must not be blank: tell others why the breaker is overridden");

@@ -1,6 +1,7 @@
 package io.quorate.breaker;
 
 import static io.quorate.internal.Printable.printable;
+import static java.util.Objects.requireNonNull;
 
 import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigEntries;
@@ -298,7 +299,7 @@ public final class CircuitBreakerOptions {
          * a second, which counts for all.
          */
         public Builder minimumResponseTime(Duration value) {
-            this.minimumResponseTime = value;
+            this.minimumResponseTime = requireNonNull(value, "minimumResponseTime");
             return this;
         }
 
@@ -310,7 +311,7 @@ public final class CircuitBreakerOptions {
 
         /** Sets how long the breaker stays open before the first round of probes; positive, 5 seconds by default. */
         public Builder openCircuitDuration(Duration value) {
-            this.openCircuitDuration = value;
+            this.openCircuitDuration = requireNonNull(value, "openCircuitDuration");
             return this;
         }
 
@@ -319,7 +320,7 @@ public final class CircuitBreakerOptions {
          * Each further round doubles it, up to sixteenfold.
          */
         public Builder sleepWindow(Duration value) {
-            this.sleepWindow = value;
+            this.sleepWindow = requireNonNull(value, "sleepWindow");
             return this;
         }
 
@@ -337,13 +338,13 @@ public final class CircuitBreakerOptions {
          * positive, 10 seconds by default.
          */
         public Builder probeTimeout(Duration value) {
-            this.probeTimeout = value;
+            this.probeTimeout = requireNonNull(value, "probeTimeout");
             return this;
         }
 
         /** Sets how long a call counts; whole seconds, 2 seconds to 5 minutes, 10 seconds by default. */
         public Builder rollingWindow(Duration value) {
-            this.rollingWindow = value;
+            this.rollingWindow = requireNonNull(value, "rollingWindow");
             return this;
         }
 
@@ -359,7 +360,7 @@ public final class CircuitBreakerOptions {
 
         /** Sets which exceptions count as failures; the others count as successes. */
         public Builder failureException(Predicate<? super Throwable> value) {
-            this.failureException = value;
+            this.failureException = requireNonNull(value, "failureException");
             return this;
         }
 
@@ -368,13 +369,13 @@ public final class CircuitBreakerOptions {
          * cancellations.
          */
         public Builder ignoredException(Predicate<? super Throwable> value) {
-            this.ignoredException = value;
+            this.ignoredException = requireNonNull(value, "ignoredException");
             return this;
         }
 
         /** Sets which results count as failures. */
         public Builder failureResult(Predicate<Object> value) {
-            this.failureResult = value;
+            this.failureResult = requireNonNull(value, "failureResult");
             return this;
         }
 

@@ -1,5 +1,7 @@
 package io.quorate.breaker;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.BackendUnavailableException;
 import io.quorate.QuorateListener;
 import io.quorate.SessionId;
@@ -34,8 +36,8 @@ import java.util.function.Consumer;
  * return of a ticket, and reads of a queue in which the session has a ticket. So locks stay held, and waiting clients
  * still get them.
  *
- * <p><b>Closing.</b> After {@link GuardedBackendOptions#openDuration()} the guard checks the members, and lets an open
- * session make a {@linkplain io.quorate.spi.Read#LATEST linearizable} read. If both succeed, the guard closes.
+ * <p><b>Closing.</b> After {@link GuardedBackendOptions#openCircuitDuration()} the guard checks the members, and lets
+ * an open session make a {@linkplain io.quorate.spi.Read#LATEST linearizable} read. If both succeed, the guard closes.
  * Otherwise it probes again after twice the time. It never uses an operation of the user as a probe.
  *
  * <p>The state belongs to this object. See {@link CircuitBreaker} for one that processes share. The guard has no
@@ -61,22 +63,29 @@ public final class GuardedBackend implements Backend {
 
     /** Returns a guard around a backend, with the given source of time. It owns the backend. */
     public static GuardedBackend around(Backend backend, GuardedBackendOptions options, Ticker ticker) {
+        requireNonNull(backend, "backend");
+        requireNonNull(options, "options");
+        requireNonNull(ticker, "ticker");
         return new GuardedBackend(backend, new BackendCircuit(backend, options, ticker));
     }
 
     /**
-     * Returns the state and the figures behind it, for health checks, metrics and display. Costs no backend operation.
+     * Returns the state and the counts behind it, for health checks, metrics and display. Costs no backend operation.
      */
     public View view() {
         return circuit.view();
     }
 
     /**
-     * Registers a listener of changes. The executor calls it for each later change, in order and one at a time. To
-     * report them to a {@link QuorateListener}, pass {@code listener::onEvent}.
+     * Registers a listener of changes. The executor calls it for the current state first, with {@code from} equal to
+     * {@code to}, and then for each change, in order and one at a time. To report them to a {@link QuorateListener},
+     * pass {@code listener::onEvent}.
+     *
+     * @return closes to end the calls, including those that already wait for the executor
+     * @throws IllegalStateException if the guard is closed
      */
     public Subscription onChange(Consumer<? super BreakerEvent.Changed> listener, Executor executor) {
-        return circuit.onChange(listener, executor);
+        return circuit.onChange(requireNonNull(listener, "listener"), requireNonNull(executor, "executor"));
     }
 
     /** Opens a session. The guard never refuses this. */

@@ -1,9 +1,14 @@
 package io.quorate.breaker;
 
+import static java.util.Objects.requireNonNull;
+
 import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * How a {@link GuardedBackend} judges the backend behind it.
+ * How a {@link GuardedBackend} judges the backend behind it. A setting that {@link CircuitBreakerOptions} has too bears
+ * the same name there.
  *
  * <p>Immutable; made by a {@linkplain #builder builder}.
  */
@@ -28,12 +33,12 @@ public final class GuardedBackendOptions {
         if (!values.rollingWindow.equals(Duration.ofSeconds(values.rollingWindow.toSeconds()))) {
             throw new IllegalArgumentException("rollingWindow is in whole seconds, but is " + values.rollingWindow);
         }
-        checkTime("slowThreshold", values.slowThreshold, MILLISECOND, values.rollingWindow.dividedBy(2));
+        checkTime("minimumResponseTime", values.minimumResponseTime, MILLISECOND, values.rollingWindow.dividedBy(2));
         checkAtLeast("minimumServingMembers", values.minimumServingMembers, 0);
         checkAtLeast("maximumConnections", values.maximumConnections, 1);
         checkTime("describeInterval", values.describeInterval, Duration.ofMillis(10), Duration.ofHours(1));
-        checkTime("maximumOpenDuration", values.maximumOpenDuration, MILLISECOND, Duration.ofDays(1));
-        checkTime("openDuration", values.openDuration, MILLISECOND, values.maximumOpenDuration);
+        checkTime("maximumOpenCircuitDuration", values.maximumOpenCircuitDuration, MILLISECOND, Duration.ofDays(1));
+        checkTime("openCircuitDuration", values.openCircuitDuration, MILLISECOND, values.maximumOpenCircuitDuration);
     }
 
     /** Returns a builder with the defaults. */
@@ -61,9 +66,9 @@ public final class GuardedBackendOptions {
         return values.failureRatio;
     }
 
-    /** Returns the value of {@link Builder#slowThreshold}. */
-    public Duration slowThreshold() {
-        return values.slowThreshold;
+    /** Returns the value of {@link Builder#minimumResponseTime}. */
+    public Duration minimumResponseTime() {
+        return values.minimumResponseTime;
     }
 
     /** Returns the value of {@link Builder#rollingWindow}. */
@@ -86,14 +91,14 @@ public final class GuardedBackendOptions {
         return values.describeInterval;
     }
 
-    /** Returns the value of {@link Builder#openDuration}. */
-    public Duration openDuration() {
-        return values.openDuration;
+    /** Returns the value of {@link Builder#openCircuitDuration}. */
+    public Duration openCircuitDuration() {
+        return values.openCircuitDuration;
     }
 
-    /** Returns the value of {@link Builder#maximumOpenDuration}. */
-    public Duration maximumOpenDuration() {
-        return values.maximumOpenDuration;
+    /** Returns the value of {@link Builder#maximumOpenCircuitDuration}. */
+    public Duration maximumOpenCircuitDuration() {
+        return values.maximumOpenCircuitDuration;
     }
 
     private static void checkAtLeast(String component, int value, int min) {
@@ -109,16 +114,41 @@ public final class GuardedBackendOptions {
         }
     }
 
+    /** Returns whether all options are equal. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof GuardedBackendOptions options && asList().equals(options.asList());
+    }
+
+    @Override
+    public int hashCode() {
+        return asList().hashCode();
+    }
+
+    private List<Object> asList() {
+        return List.of(
+                values.name,
+                values.requestVolumeThreshold,
+                values.failureRatio,
+                values.minimumResponseTime,
+                values.rollingWindow,
+                values.minimumServingMembers,
+                values.maximumConnections,
+                values.describeInterval,
+                values.openCircuitDuration,
+                values.maximumOpenCircuitDuration);
+    }
+
     @Override
     public String toString() {
         return "GuardedBackendOptions[name=" + values.name + ", requestVolumeThreshold=" + values.requestVolumeThreshold
-                + ", failureRatio=" + values.failureRatio + ", slowThreshold=" + values.slowThreshold
+                + ", failureRatio=" + values.failureRatio + ", minimumResponseTime=" + values.minimumResponseTime
                 + ", rollingWindow="
                 + values.rollingWindow + ", minimumServingMembers=" + values.minimumServingMembers
                 + ", maximumConnections="
-                + values.maximumConnections + ", describeInterval=" + values.describeInterval + ", openDuration="
-                + values.openDuration
-                + ", maximumOpenDuration=" + values.maximumOpenDuration + "]";
+                + values.maximumConnections + ", describeInterval=" + values.describeInterval + ", openCircuitDuration="
+                + values.openCircuitDuration
+                + ", maximumOpenCircuitDuration=" + values.maximumOpenCircuitDuration + "]";
     }
 
     /** Collects options. Not thread-safe. */
@@ -127,13 +157,13 @@ public final class GuardedBackendOptions {
         private String name = "backend";
         private int requestVolumeThreshold = 20;
         private double failureRatio = 0.5;
-        private Duration slowThreshold = Duration.ofSeconds(2);
+        private Duration minimumResponseTime = Duration.ofSeconds(2);
         private Duration rollingWindow = Duration.ofSeconds(10);
         private int minimumServingMembers = 0;
         private int maximumConnections = Integer.MAX_VALUE;
         private Duration describeInterval = Duration.ofSeconds(5);
-        private Duration openDuration = Duration.ofSeconds(2);
-        private Duration maximumOpenDuration = Duration.ofSeconds(30);
+        private Duration openCircuitDuration = Duration.ofSeconds(2);
+        private Duration maximumOpenCircuitDuration = Duration.ofSeconds(30);
 
         private Builder() {}
 
@@ -141,18 +171,18 @@ public final class GuardedBackendOptions {
             this.name = from.name;
             this.requestVolumeThreshold = from.requestVolumeThreshold;
             this.failureRatio = from.failureRatio;
-            this.slowThreshold = from.slowThreshold;
+            this.minimumResponseTime = from.minimumResponseTime;
             this.rollingWindow = from.rollingWindow;
             this.minimumServingMembers = from.minimumServingMembers;
             this.maximumConnections = from.maximumConnections;
             this.describeInterval = from.describeInterval;
-            this.openDuration = from.openDuration;
-            this.maximumOpenDuration = from.maximumOpenDuration;
+            this.openCircuitDuration = from.openCircuitDuration;
+            this.maximumOpenCircuitDuration = from.maximumOpenCircuitDuration;
         }
 
         /** Sets the name of the backend in events and messages; not blank. */
         public Builder name(String value) {
-            this.name = value;
+            this.name = requireNonNull(value, "name");
             return this;
         }
 
@@ -177,14 +207,14 @@ public final class GuardedBackendOptions {
          * Sets the time after which an operation counts as slow, whether it has ended or not. A probe must be answered
          * within it. Positive, at most half of the rolling window, 2 seconds by default.
          */
-        public Builder slowThreshold(Duration value) {
-            this.slowThreshold = value;
+        public Builder minimumResponseTime(Duration value) {
+            this.minimumResponseTime = requireNonNull(value, "minimumResponseTime");
             return this;
         }
 
         /** Sets how long an operation counts; whole seconds, 2 seconds to 5 minutes, 10 seconds by default. */
         public Builder rollingWindow(Duration value) {
-            this.rollingWindow = value;
+            this.rollingWindow = requireNonNull(value, "rollingWindow");
             return this;
         }
 
@@ -204,17 +234,17 @@ public final class GuardedBackendOptions {
         }
 
         /**
-         * Sets how often the guard looks at the members, and how long a look may take; 10 milliseconds to an hour, 5
-         * seconds by default. The guard opens after two looks in a row that find too few members.
+         * Sets how often the guard checks the members, and how long a check may take; 10 milliseconds to an hour, 5
+         * seconds by default. The guard opens after two checks in a row that find too few members.
          */
         public Builder describeInterval(Duration value) {
-            this.describeInterval = value;
+            this.describeInterval = requireNonNull(value, "describeInterval");
             return this;
         }
 
         /** Sets the time before the first probe; positive, 2 seconds by default. Each probe that fails doubles it. */
-        public Builder openDuration(Duration value) {
-            this.openDuration = value;
+        public Builder openCircuitDuration(Duration value) {
+            this.openCircuitDuration = requireNonNull(value, "openCircuitDuration");
             return this;
         }
 
@@ -222,8 +252,8 @@ public final class GuardedBackendOptions {
          * Sets the longest time between two probes; at least the time before the first, at most a day, 30 seconds by
          * default.
          */
-        public Builder maximumOpenDuration(Duration value) {
-            this.maximumOpenDuration = value;
+        public Builder maximumOpenCircuitDuration(Duration value) {
+            this.maximumOpenCircuitDuration = requireNonNull(value, "maximumOpenCircuitDuration");
             return this;
         }
 

@@ -14,7 +14,7 @@ final class LocalCircuit {
     private static final long FREE = Long.MIN_VALUE;
 
     private final Runnable changed;
-    private Phase phase = Phase.INITIAL;
+    private CircuitState circuitState = CircuitState.INITIAL;
     private long sinceNanos;
 
     /** The time on the ticker at which the probe of each slot began. */
@@ -25,8 +25,8 @@ final class LocalCircuit {
         Arrays.fill(begun, FREE);
     }
 
-    Phase phase() {
-        return phase;
+    CircuitState circuitState() {
+        return circuitState;
     }
 
     long sinceNanos() {
@@ -35,30 +35,30 @@ final class LocalCircuit {
 
     /** Closes the circuit. */
     void reset(long now) {
-        if (!(phase instanceof Phase.Closed)) {
-            become(new Phase.Closed(phase.epoch() + 1), now);
+        if (!(circuitState instanceof CircuitState.Closed)) {
+            become(new CircuitState.Closed(circuitState.epoch() + 1), now);
         }
     }
 
-    /** Continues from an open phase of the shared state, which this instance saw at the given time. */
+    /** Continues from an open state of the shared state, which this instance saw at the given time. */
     void openSince(int round, long observedNanos) {
-        become(new Phase.Open(phase.epoch() + 1, round), observedNanos);
+        become(new CircuitState.Open(circuitState.epoch() + 1, round), observedNanos);
     }
 
     /** Opens, if it is closed. */
     void trip(long now) {
-        apply(new Phase.ThresholdCrossed(), CircuitBreakerOptions.MAX_PROBES, now);
+        apply(new CircuitState.ThresholdCrossed(), CircuitBreakerOptions.MAX_PROBES, now);
     }
 
-    /** Changes the phase if its time is over. */
+    /** Changes the state if its time is over. */
     void advance(long now, CircuitBreakerOptions options) {
-        if (phase instanceof Phase.Open open && now - sinceNanos >= open.waitNanos(options)) {
-            apply(new Phase.WaitOver(), options.permittedProbes(), now);
+        if (circuitState instanceof CircuitState.Open open && now - sinceNanos >= open.waitNanos(options)) {
+            apply(new CircuitState.WaitOver(), options.permittedProbes(), now);
         }
-        if (phase instanceof Phase.HalfOpen && hasLateProbe(now, options)) {
-            apply(new Phase.ProbeFailed(), options.permittedProbes(), now);
+        if (circuitState instanceof CircuitState.HalfOpen && hasLateProbe(now, options)) {
+            apply(new CircuitState.ProbeFailed(), options.permittedProbes(), now);
         }
-        if (phase instanceof Phase.HalfOpen half) {
+        if (circuitState instanceof CircuitState.HalfOpen half) {
             half.completion(options.permittedProbes())
                     .ifPresent(completion -> apply(completion, options.permittedProbes(), now));
         }
@@ -67,13 +67,13 @@ final class LocalCircuit {
     /** Returns a free slot for a probe, or null if there is none. */
     @Nullable
     Slot take(long now, CircuitBreakerOptions options) {
-        if (!(phase instanceof Phase.HalfOpen half)) {
+        if (!(circuitState instanceof CircuitState.HalfOpen half)) {
             return null;
         }
         for (int slot = 0; slot < options.permittedProbes(); slot++) {
             if (begun[slot] == FREE && !half.hasPassed(slot)) {
                 begun[slot] = now;
-                return new Slot(phase.epoch(), slot);
+                return new Slot(circuitState.epoch(), slot);
             }
         }
         return null;
@@ -82,34 +82,34 @@ final class LocalCircuit {
     /**
      * The slot of a running probe.
      *
-     * @param epoch the phase that permitted the probe
-     * @param number the number of the probe in that phase
+     * @param epoch the state that permitted the probe
+     * @param number the number of the probe in that state
      */
     record Slot(long epoch, int number) {}
 
-    /** Reports that a probe succeeded. Probes of an earlier phase do not count. */
+    /** Reports that a probe succeeded. Probes of an earlier state do not count. */
     void passed(Slot slot, long now, CircuitBreakerOptions options) {
         // The probe's time may be over although no caller has advanced the circuit since.
         advance(now, options);
-        if (slot.epoch() == phase.epoch()) {
-            apply(new Phase.ProbePassed(slot.number()), options.permittedProbes(), now);
+        if (slot.epoch() == circuitState.epoch()) {
+            apply(new CircuitState.ProbePassed(slot.number()), options.permittedProbes(), now);
         }
     }
 
     void failed(Slot slot, long now, CircuitBreakerOptions options) {
-        if (slot.epoch() == phase.epoch()) {
-            apply(new Phase.ProbeFailed(), options.permittedProbes(), now);
+        if (slot.epoch() == circuitState.epoch()) {
+            apply(new CircuitState.ProbeFailed(), options.permittedProbes(), now);
         }
     }
 
     void release(Slot slot) {
-        if (slot.epoch() == phase.epoch()) {
+        if (slot.epoch() == circuitState.epoch()) {
             begun[slot.number()] = FREE;
         }
     }
 
     private boolean hasLateProbe(long now, CircuitBreakerOptions options) {
-        Phase.HalfOpen half = (Phase.HalfOpen) phase;
+        CircuitState.HalfOpen half = (CircuitState.HalfOpen) circuitState;
         for (int slot = 0; slot < begun.length; slot++) {
             boolean underWay = begun[slot] != FREE && !half.hasPassed(slot);
             if (underWay && now - begun[slot] >= options.probeTimeout().toNanos()) {
@@ -119,19 +119,19 @@ final class LocalCircuit {
         return false;
     }
 
-    private void apply(Phase.Trigger trigger, int permittedProbes, long now) {
-        Phase next = Phase.next(phase, trigger, permittedProbes);
-        if (!next.equals(phase)) {
+    private void apply(CircuitState.Trigger trigger, int permittedProbes, long now) {
+        CircuitState next = CircuitState.next(circuitState, trigger, permittedProbes);
+        if (!next.equals(circuitState)) {
             become(next, now);
         }
     }
 
-    private void become(Phase next, long now) {
-        if (next.epoch() != phase.epoch()) {
+    private void become(CircuitState next, long now) {
+        if (next.epoch() != circuitState.epoch()) {
             sinceNanos = now;
             Arrays.fill(begun, FREE);
         }
-        phase = next;
+        circuitState = next;
         changed.run();
     }
 }

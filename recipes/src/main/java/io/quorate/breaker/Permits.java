@@ -27,7 +27,7 @@ final class Permits {
 
     private static final long NOT_SET = Long.MAX_VALUE;
 
-    private final Participation participation;
+    private final StateSync sync;
     private final BreakerEntries entries;
     private final Map<Key, Permit> held = new LinkedHashMap<>();
     private boolean wanted;
@@ -38,8 +38,8 @@ final class Permits {
     /** The time at which this instance requests a free slot after a miss; {@link #NOT_SET} if it sees none. */
     private long renewalNanos = NOT_SET;
 
-    Permits(Participation participation, BreakerEntries entries) {
-        this.participation = participation;
+    Permits(StateSync sync, BreakerEntries entries) {
+        this.sync = sync;
         this.entries = entries;
     }
 
@@ -88,8 +88,8 @@ final class Permits {
         }
 
         private void settle(Stage outcome) {
-            participation.circuit().locked(() -> {
-                long now = participation.nanos();
+            sync.circuit().locked(() -> {
+                long now = sync.nanos();
                 if (stage == Stage.IN_USE) {
                     stage = outcome == Stage.PASSED && now >= endNanos ? Stage.FAILED : outcome;
                     progress(now);
@@ -100,7 +100,7 @@ final class Permits {
 
     /** Returns a probe if this instance has a free permit; otherwise requests one. */
     @Nullable
-    Probe take(Phase.HalfOpen half, long now) {
+    Probe take(CircuitState.HalfOpen half, long now) {
         for (Permit permit : held.values()) {
             if (permit.stage == Stage.FREE && permit.epoch == half.epoch() && now < permit.endNanos) {
                 permit.stage = Stage.IN_USE;
@@ -115,25 +115,25 @@ final class Permits {
     }
 
     private long probeTimeoutNanos() {
-        return participation.options().probeTimeout().toNanos();
+        return sync.options().probeTimeout().toNanos();
     }
 
     private void progress(long now) {
-        if (participation.isInStep()
-                && participation.options().enabled()
+        if (sync.isInSync()
+                && sync.options().enabled()
                 && !entries.isOverridden()
-                && entries.phase() instanceof Phase.HalfOpen half) {
+                && entries.circuitState() instanceof CircuitState.HalfOpen half) {
             progress(half, now);
         }
     }
 
     /** Reports outcomes, and requests, returns and removes permits as the entries and the time require. */
-    void progress(Phase.HalfOpen half, long now) {
+    void progress(CircuitState.HalfOpen half, long now) {
         for (Permit permit : List.copyOf(held.values())) {
             if (permit.epoch != half.epoch()) {
-                giveBack(permit);
+                release(permit);
             } else {
-                look(permit, now);
+                check(permit, now);
             }
         }
         reap(now);
@@ -149,41 +149,39 @@ final class Permits {
     }
 
     /** Requests a free slot after a delay, in which instances whose calls wait for a permit come first. */
-    private void renew(Phase.HalfOpen half, long now) {
+    private void renew(CircuitState.HalfOpen half, long now) {
         if (renewalNanos == NOT_SET) {
-            renewalNanos = now
-                    + Participation.STAGGER_NANOS
-                    + participation.ownShare(Participation.STAGGER_NANOS, entries.revision());
+            renewalNanos = now + StateSync.STAGGER_NANOS + sync.ownShare(StateSync.STAGGER_NANOS, entries.revision());
         }
         if (now >= renewalNanos) {
             renewalNanos = NOT_SET;
             request(half, now);
         } else {
-            participation.wakeUp(renewalNanos, now);
+            sync.wakeUp(renewalNanos, now);
         }
     }
 
-    private void look(Permit permit, long now) {
+    private void check(Permit permit, long now) {
         if (permit.stage != Stage.REQUESTED && !isValid(permit)) {
             // Another instance or an operator removed the permit or the state, so the outcome of the probe no longer
             // counts.
-            giveBack(permit);
+            release(permit);
             return;
         }
         boolean late = now >= permit.endNanos;
         if (permit.stage == Stage.FREE && late) {
             missed = true;
-            giveBack(permit);
+            release(permit);
         } else if (permit.stage == Stage.FREE) {
             // At a tick, the time without a permit could coincide with every call of a periodic caller.
-            participation.wakeUp(permit.endNanos, now);
+            sync.wakeUp(permit.endNanos, now);
         } else if (permit.stage == Stage.IN_USE && late) {
             permit.stage = Stage.FAILED;
         }
         if (permit.stage == Stage.PASSED) {
-            report(permit, new Phase.ProbePassed(permit.slot));
+            report(permit, new CircuitState.ProbePassed(permit.slot));
         } else if (permit.stage == Stage.FAILED) {
-            report(permit, new Phase.ProbeFailed());
+            report(permit, new CircuitState.ProbeFailed());
         }
     }
 
@@ -203,11 +201,11 @@ final class Permits {
      */
     private @Nullable Entry entryOf(Permit permit) {
         BreakerEntries.Permit seen = entries.permits().get(permit.key);
-        return seen != null && participation.owns(seen.entry()) ? seen.entry() : null;
+        return seen != null && sync.owns(seen.entry()) ? seen.entry() : null;
     }
 
-    private void report(Permit permit, Phase.Trigger outcome) {
-        Agreement seen = entries.agreement();
+    private void report(Permit permit, CircuitState.Trigger outcome) {
+        SharedState seen = entries.sharedState();
         Entry entry = entryOf(permit);
         if (seen == null || entry == null) {
             return;
@@ -215,7 +213,7 @@ final class Permits {
         Stage before = permit.stage;
         Op removal = new Op.Delete(permit.key, entry.modRevision());
         permit.stage = Stage.REPORTING;
-        boolean underWay = participation.agree(participation.next(seen, outcome), removal, failure -> {
+        boolean underWay = sync.commitState(sync.next(seen, outcome), removal, failure -> {
             if (failure == null) {
                 drop(permit);
             } else if (permit.stage == Stage.REPORTING) {
@@ -227,7 +225,7 @@ final class Permits {
         }
     }
 
-    private void request(Phase.HalfOpen half, long now) {
+    private void request(CircuitState.HalfOpen half, long now) {
         Entry state = entries.state();
         int slot = freeSlot(half);
         if (slot < 0 || state == null) {
@@ -239,12 +237,12 @@ final class Permits {
                 .guard(Guard.unchanged(state))
                 .createOwned(permit.key, null)
                 .build();
-        participation.commit(request, failure -> {
+        sync.commit(request, failure -> {
             if (failure != null) {
                 drop(permit);
-            } else if (!participation.options().enabled()) {
+            } else if (!sync.options().enabled()) {
                 drop(permit);
-                participation.commit(Commit.builder().delete(permit.key).build(), ignored -> {});
+                sync.commit(Commit.builder().delete(permit.key).build(), ignored -> {});
             } else if (permit.stage == Stage.REQUESTED) {
                 permit.stage = Stage.FREE;
                 wanted = false;
@@ -252,9 +250,9 @@ final class Permits {
         });
     }
 
-    private int freeSlot(Phase.HalfOpen half) {
-        int slots = participation.options().permittedProbes();
-        int first = (int) participation.ownShare(slots, half.epoch());
+    private int freeSlot(CircuitState.HalfOpen half) {
+        int slots = sync.options().permittedProbes();
+        int first = (int) sync.ownShare(slots, half.epoch());
         for (int i = 0; i < slots; i++) {
             int slot = (first + i) % slots;
             Key key = entries.permitKey(half.epoch(), slot);
@@ -277,29 +275,27 @@ final class Permits {
                 forgotten.add(permit.entry());
             }
         });
-        forgotten.forEach(
-                entry -> participation.commit(Commit.builder().delete(entry).build(), failure -> {}));
+        forgotten.forEach(entry -> sync.commit(Commit.builder().delete(entry).build(), failure -> {}));
     }
 
-    /** Removes the permits that this instance has given back and that still exist. */
+    /** Removes the permits that this instance has released and that still exist. */
     void removeLeftovers() {
         List<Entry> leftovers = entries.permits().values().stream()
                 .map(BreakerEntries.Permit::entry)
-                .filter(entry -> participation.owns(entry) && !held.containsKey(entry.key()))
+                .filter(entry -> sync.owns(entry) && !held.containsKey(entry.key()))
                 .toList();
-        leftovers.forEach(
-                entry -> participation.commit(Commit.builder().delete(entry).build(), failure -> {}));
+        leftovers.forEach(entry -> sync.commit(Commit.builder().delete(entry).build(), failure -> {}));
     }
 
     /** Returns all permits of this instance, because the round is over. */
-    void giveAllBack() {
+    void releaseAll() {
         wanted = false;
         missed = false;
         renewalNanos = NOT_SET;
-        List.copyOf(held.values()).forEach(this::giveBack);
+        List.copyOf(held.values()).forEach(this::release);
     }
 
-    private void giveBack(Permit permit) {
+    private void release(Permit permit) {
         if (permit.stage == Stage.REQUESTED || permit.stage == Stage.REPORTING) {
             // A commit decides about it. When that ends, this method is called again.
             return;
@@ -307,7 +303,7 @@ final class Permits {
         Entry entry = entryOf(permit);
         drop(permit);
         if (entry != null) {
-            participation.commit(Commit.builder().delete(entry).build(), failure -> {});
+            sync.commit(Commit.builder().delete(entry).build(), failure -> {});
         }
     }
 

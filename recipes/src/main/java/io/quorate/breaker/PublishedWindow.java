@@ -2,9 +2,10 @@ package io.quorate.breaker;
 
 import io.quorate.Bytes;
 import io.quorate.breaker.CircuitBreaker.CallCounts;
+import io.quorate.recipe.Fields;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,36 +17,39 @@ import org.jspecify.annotations.Nullable;
  */
 record PublishedWindow(long epoch, CallCounts counts, String instance) {
 
+    private static final String HEADING = "quorate breaker window 1";
+
     /** The numbers are short enough for the sum over thousands of instances to fit into a long. */
-    private static final Pattern FORM = Pattern.compile(
-            "epoch=([0-9]{1,15}) calls=([0-9]{1,15}) failures=([0-9]{1,15}) slow=([0-9]{1,15})(?: by=(.*))?",
-            Pattern.DOTALL);
+    private static final Pattern NUMBER = Pattern.compile("[0-9]{1,15}");
 
     Bytes encode() {
-        return Bytes.utf8("epoch=" + epoch + " calls=" + counts.calls() + " failures=" + counts.failures() + " slow="
-                + counts.slow() + " by=" + instance);
+        return new Fields()
+                .put("epoch", epoch)
+                .put("calls", counts.calls())
+                .put("failures", counts.failures())
+                .put("slow", counts.slow())
+                .put("owner", instance)
+                .format(HEADING);
     }
 
-    /** Returns what users see of it. */
+    /** Returns the window as users see it. */
     BreakerSnapshot.Window view() {
         return new BreakerSnapshot.Window(instance, epoch, counts);
     }
 
     /** Reads a value; empty if this version does not understand it. The calls of that instance do not count then. */
     static Optional<PublishedWindow> decode(@Nullable Bytes value) {
-        Matcher matcher = FORM.matcher(value == null ? "" : value.utf8());
-        if (!matcher.matches()) {
-            return Optional.empty();
-        }
-        long calls = Long.parseLong(matcher.group(2));
-        long failures = Long.parseLong(matcher.group(3));
-        long slow = Long.parseLong(matcher.group(4));
-        String instance = matcher.group(5);
-        return calls < failures || calls < slow
-                ? Optional.empty()
-                : Optional.of(new PublishedWindow(
-                        Long.parseLong(matcher.group(1)),
-                        new CallCounts(calls, failures, slow),
-                        instance == null ? "" : instance));
+        return Optional.ofNullable(value)
+                .flatMap(present -> Fields.parse(HEADING, present))
+                .filter(PublishedWindow::isValid)
+                .map(fields -> new PublishedWindow(
+                        fields.number("epoch"),
+                        new CallCounts(fields.number("calls"), fields.number("failures"), fields.number("slow")),
+                        fields.get("owner")));
+    }
+
+    private static boolean isValid(Fields fields) {
+        return Stream.of("epoch", "calls", "failures", "slow").map(fields::get).allMatch(NUMBER.asMatchPredicate())
+                && fields.number("calls") >= Math.max(fields.number("failures"), fields.number("slow"));
     }
 }

@@ -4,26 +4,18 @@ import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.BackendUnavailableException;
-import io.quorate.Commit;
-import io.quorate.CommitFailedException;
-import io.quorate.CommitResult;
 import io.quorate.Entry;
 import io.quorate.Key;
-import io.quorate.QuorateException;
 import io.quorate.Subscription;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
-import io.quorate.recipe.SerialExecutor;
-import io.quorate.spi.Read;
-import io.quorate.spi.Session;
+import io.quorate.recipe.Update;
 import io.quorate.spi.Ticker;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -31,21 +23,21 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Makes calls through a circuit breaker: each call reads the gate of the {@link Circuit} and counts in its bucket. */
+/**
+ * Makes calls through a circuit breaker: each call reads the gate of the {@link Circuit} and counts in its bucket.
+ *
+ * <p>A breaker is not a {@link io.quorate.recipe.Recipe}, because it never closes: it protects calls after its client
+ * has gone.
+ */
 final class SharedCircuitBreaker implements CircuitBreaker {
 
     private static final Logger log = EscapingLogger.of(SharedCircuitBreaker.class);
 
-    /** The number of attempts to commit an override, which fail if the state changes at the same moment. */
-    private static final int MAX_ATTEMPTS = 20;
-
-    private static final String LOOK_FIRST = "check its state before you retry";
+    private static final String ADVICE = "check its state before you retry";
 
     private final String name;
     private final Key stateKey;
     private final RecipeContext context;
-    private final SerialExecutor callbacks;
-    private final List<Registration> listeners = new CopyOnWriteArrayList<>();
     private final Circuit circuit;
 
     /**
@@ -58,8 +50,7 @@ final class SharedCircuitBreaker implements CircuitBreaker {
         this.name = name;
         this.stateKey = BreakerEntries.stateKey(root);
         this.context = context;
-        this.callbacks = new SerialExecutor(toString(), context.callbackExecutor());
-        this.circuit = new Circuit(name, root, context, options, ticker, this::report);
+        this.circuit = new Circuit(name, root, context, options, ticker);
     }
 
     void start() {
@@ -78,12 +69,19 @@ final class SharedCircuitBreaker implements CircuitBreaker {
 
     @Override
     public void reconfigure(CircuitBreakerOptions options) {
-        circuit.reconfigure(options);
+        circuit.reconfigure(requireNonNull(options, "options"));
     }
 
     @Override
     public CircuitBreaker.View view() {
         return circuit.view();
+    }
+
+    @Override
+    public Subscription onChange(Consumer<? super CircuitBreaker.Change> listener) {
+        requireNonNull(listener, "listener");
+        context.ensureNotClosed();
+        return circuit.onChange(listener);
     }
 
     // ---------------------------------------------------------------- calls
@@ -126,6 +124,7 @@ final class SharedCircuitBreaker implements CircuitBreaker {
 
     @Override
     public <T extends @Nullable Object> CompletableFuture<T> executeAsync(Supplier<? extends CompletionStage<T>> call) {
+        requireNonNull(call, "call");
         CompletableFuture<T> outcome = new CompletableFuture<>();
         Call permission;
         try {
@@ -153,6 +152,7 @@ final class SharedCircuitBreaker implements CircuitBreaker {
 
     @Override
     public <T extends @Nullable Object> Supplier<T> decorateSupplier(Supplier<T> call) {
+        requireNonNull(call, "call");
         return () -> {
             Call permission = admit(circuit.gate());
             T result;
@@ -169,6 +169,7 @@ final class SharedCircuitBreaker implements CircuitBreaker {
 
     @Override
     public Runnable decorateRunnable(Runnable call) {
+        requireNonNull(call, "call");
         return () -> {
             Call permission = admit(circuit.gate());
             try {
@@ -326,108 +327,45 @@ final class SharedCircuitBreaker implements CircuitBreaker {
 
     @Override
     public CompletableFuture<Void> overrideAsync(ManualOverride override) {
-        return context.onCallbackExecutor(changing(overriding(override)).thenAccept(done -> {}));
+        return context.onCallbackExecutor(update(overriding(override)).thenAccept(done -> {}));
     }
 
     @Override
     public CompletableFuture<Void> clearOverrideAsync() {
-        return context.onCallbackExecutor(
-                changing(SharedCircuitBreaker::withoutOverride).thenAccept(done -> {}));
+        return context.onCallbackExecutor(update(SharedState::withoutOverride).thenAccept(done -> {}));
     }
 
     @Override
     public void override(ManualOverride override) throws InterruptedException {
-        context.awaitChange("overriding " + this, LOOK_FIRST, () -> changing(overriding(override)));
+        UnaryOperator<SharedState> change = overriding(override);
+        context.awaitChange("overriding " + this, ADVICE, () -> update(change));
     }
 
     @Override
     public void clearOverride() throws InterruptedException {
-        context.awaitChange(
-                "ending the override of " + this, LOOK_FIRST, () -> changing(SharedCircuitBreaker::withoutOverride));
+        context.awaitChange("ending the override of " + this, ADVICE, () -> update(SharedState::withoutOverride));
     }
 
-    private static UnaryOperator<Agreement> overriding(ManualOverride override) {
+    private static UnaryOperator<SharedState> overriding(ManualOverride override) {
+        requireNonNull(override, "override");
         return seen -> seen.overriddenBy(override);
     }
 
-    private static Agreement withoutOverride(Agreement seen) {
-        return seen.override() == null ? seen : seen.withoutOverride();
-    }
-
-    /** Changes the shared state. The future completes on the event loop. */
-    private CompletableFuture<Optional<CommitResult>> changing(UnaryOperator<Agreement> change) {
-        return context.call(session -> changed(session, change, 1));
-    }
-
-    private CompletableFuture<Optional<CommitResult>> changed(
-            Session session, UnaryOperator<Agreement> change, int attempt) {
-        CompletableFuture<Optional<CommitResult>> committed =
-                session.get(stateKey, Read.LATEST).thenCompose(entry -> commit(session, entry.orElse(null), change));
-        CompletableFuture<CompletableFuture<Optional<CommitResult>>> next = committed.handle((result, failure) -> {
-            boolean isOutdated = failure != null && Failures.of(failure) instanceof CommitFailedException;
-            return isOutdated && attempt < MAX_ATTEMPTS ? changed(session, change, attempt + 1) : committed;
+    /** Changes the shared state. The future completes with the new one, on the event loop. */
+    private CompletableFuture<SharedState> update(UnaryOperator<SharedState> change) {
+        return context.update(stateKey, entry -> {
+            SharedState seen = entry.map(this::decode).orElse(SharedState.INITIAL);
+            SharedState next = change.apply(seen);
+            return next.equals(seen) ? Update.keep(seen) : Update.put(next.encode(), next);
         });
-        return next.thenCompose(last -> last);
     }
 
-    private CompletableFuture<Optional<CommitResult>> commit(
-            Session session, @Nullable Entry entry, UnaryOperator<Agreement> change) {
-        Agreement seen = entry == null ? Agreement.INITIAL : readable(entry);
-        Agreement next = change.apply(seen);
-        if (next.equals(seen)) {
-            return CompletableFuture.completedFuture(Optional.empty());
-        }
-        Commit commit = entry == null
-                ? Commit.builder().create(stateKey, next.encode()).build()
-                : Commit.builder().update(entry, next.encode()).build();
-        return session.commit(commit).thenApply(Optional::of);
-    }
-
-    private Agreement readable(Entry entry) {
+    private SharedState decode(Entry entry) {
         try {
-            return Agreement.decode(entry.value());
+            return SharedState.decode(entry.value());
         } catch (IllegalArgumentException e) {
-            QuorateException refusal = new BackendUnavailableException(
+            throw new BackendUnavailableException(
                     "this version does not understand the shared state of " + this + "; nothing was changed", e);
-            throw refusal;
-        }
-    }
-
-    // ---------------------------------------------------------------- listeners
-
-    @Override
-    public Subscription onChange(Consumer<CircuitBreaker.Change> listener) {
-        requireNonNull(listener, "listener");
-        Registration registered = new Registration(listener);
-        listeners.add(registered);
-        return () -> listeners.remove(registered);
-    }
-
-    private void report(CircuitBreaker.Change change) {
-        if (context.isClosed()) {
-            // Its callback executor takes no tasks.
-            return;
-        }
-        if (change.from() != change.to()) {
-            log.info(
-                    "Circuit breaker '{}' is {} now, and was {}; {}",
-                    name,
-                    change.to(),
-                    change.from(),
-                    Circuit.reasonOf(change));
-        }
-        for (Registration registered : listeners) {
-            callbacks.execute(() -> registered.listener.accept(change));
-        }
-    }
-
-    /** One registration. The same listener may be registered twice, and each registration is closed by itself. */
-    private static final class Registration {
-
-        private final Consumer<CircuitBreaker.Change> listener;
-
-        Registration(Consumer<CircuitBreaker.Change> listener) {
-            this.listener = listener;
         }
     }
 

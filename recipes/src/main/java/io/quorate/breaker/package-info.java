@@ -6,20 +6,18 @@
  *
  * <h2>Implementation</h2>
  *
- * <p>The implementation of {@link io.quorate.breaker.CircuitBreaker} and {@link io.quorate.breaker.GuardedBackend}.
- *
- * <p>A call reads one {@link io.quorate.breaker.Gate}, an immutable decision in a volatile field, and adds to the
- * counters of the bucket that the gate names. All other work runs on the event loop of the session:
+ * <p>A call reads one {@code Gate}, an immutable decision in a volatile field, and adds to the counters of the bucket
+ * that the gate names. All other work runs on the event loop of the session:
  *
  * <pre>
- *   watch batch ──▶ BreakerEntries ──▶ Phase.next (pure) ──▶ commit, which expects the revision that was judged
+ *   watch batch ──▶ BreakerEntries ──▶ CircuitState.next ───▶ commit, which expects the revision that was judged
  *                         │                                            │
  *                         └──▶ Gate  ◀── LocalCircuit (this instance)  └──▶ the watch reports it to all instances
  * </pre>
  *
- * <p>{@link io.quorate.breaker.BreakerEntries} depends only on the entries at one revision, so two instances never
- * disagree about the same revision. A {@link io.quorate.breaker.Participation} connects an instance to the shared state
- * for the time of one session. Without one, the instance decides alone.
+ * <p>{@code BreakerEntries} depends only on the entries at one revision, so two instances never disagree about the same
+ * revision. A {@code StateSync} connects an instance to the shared state for the time of one session. Without one, the
+ * instance decides alone.
  */
 @NullMarked
 package io.quorate.breaker;

@@ -1,5 +1,6 @@
 package io.quorate.breaker;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -27,7 +28,7 @@ final class GuardedBackendOptionsTest {
                         config -> config.toBuilder()
                                 .requestVolumeThreshold(0)
                                 .failureRatio(0.5)
-                                .slowThreshold(SECOND)
+                                .minimumResponseTime(SECOND)
                                 .rollingWindow(WINDOW)
                                 .build()),
                 refused(
@@ -35,15 +36,15 @@ final class GuardedBackendOptionsTest {
                         config -> config.toBuilder()
                                 .requestVolumeThreshold(1)
                                 .failureRatio(1.1)
-                                .slowThreshold(SECOND)
+                                .minimumResponseTime(SECOND)
                                 .rollingWindow(WINDOW)
                                 .build()),
                 refused(
-                        "slowThreshold must be between PT0.001S and PT5S",
+                        "minimumResponseTime must be between PT0.001S and PT5S",
                         config -> config.toBuilder()
                                 .requestVolumeThreshold(1)
                                 .failureRatio(0.5)
-                                .slowThreshold(WINDOW)
+                                .minimumResponseTime(WINDOW)
                                 .rollingWindow(WINDOW)
                                 .build()),
                 refused(
@@ -51,7 +52,7 @@ final class GuardedBackendOptionsTest {
                         config -> config.toBuilder()
                                 .requestVolumeThreshold(1)
                                 .failureRatio(0.5)
-                                .slowThreshold(SECOND)
+                                .minimumResponseTime(SECOND)
                                 .rollingWindow(SECOND)
                                 .build()),
                 refused(
@@ -59,7 +60,7 @@ final class GuardedBackendOptionsTest {
                         config -> config.toBuilder()
                                 .requestVolumeThreshold(1)
                                 .failureRatio(0.5)
-                                .slowThreshold(SECOND)
+                                .minimumResponseTime(SECOND)
                                 .rollingWindow(Duration.ofMillis(2500))
                                 .build()),
                 refused(
@@ -84,16 +85,16 @@ final class GuardedBackendOptionsTest {
                                 .describeInterval(Duration.ZERO)
                                 .build()),
                 refused(
-                        "openDuration must be between PT0.001S and PT1S",
+                        "openCircuitDuration must be between PT0.001S and PT1S",
                         config -> config.toBuilder()
-                                .openDuration(WINDOW)
-                                .maximumOpenDuration(SECOND)
+                                .openCircuitDuration(WINDOW)
+                                .maximumOpenCircuitDuration(SECOND)
                                 .build()),
                 refused(
-                        "maximumOpenDuration must be between PT0.001S and PT24H",
+                        "maximumOpenCircuitDuration must be between PT0.001S and PT24H",
                         config -> config.toBuilder()
-                                .openDuration(SECOND)
-                                .maximumOpenDuration(Duration.ofDays(2))
+                                .openCircuitDuration(SECOND)
+                                .maximumOpenCircuitDuration(Duration.ofDays(2))
                                 .build()));
     }
 
@@ -110,17 +111,26 @@ final class GuardedBackendOptionsTest {
     }
 
     @Test
+    void optionsWithEqualSettingsAreEqual() {
+        GuardedBackendOptions options =
+                GuardedBackendOptions.builder().name("store").build();
+
+        assertThat(options.toBuilder().build()).isEqualTo(options).hasSameHashCodeAs(options);
+        assertThat(options.toBuilder().describeInterval(SECOND).build()).isNotEqualTo(options);
+    }
+
+    @Test
     void boundsAreAccepted() {
         assertThatCode(() -> GuardedBackendOptions.builder()
                         .requestVolumeThreshold(1)
                         .failureRatio(1)
-                        .slowThreshold(SECOND)
+                        .minimumResponseTime(SECOND)
                         .rollingWindow(Duration.ofSeconds(2))
                         .minimumServingMembers(0)
                         .maximumConnections(1)
                         .describeInterval(Duration.ofMillis(10))
-                        .openDuration(SECOND)
-                        .maximumOpenDuration(SECOND)
+                        .openCircuitDuration(SECOND)
+                        .maximumOpenCircuitDuration(SECOND)
                         .build())
                 .doesNotThrowAnyException();
     }

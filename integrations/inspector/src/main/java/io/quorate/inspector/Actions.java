@@ -143,7 +143,7 @@ final class Actions {
      */
     private CircuitBreaker breaker(String name) {
         try {
-            return quorate.circuitBreaker(name, PASSIVE);
+            return CircuitBreaker.of(quorate, name, PASSIVE);
         } catch (IllegalArgumentException e) {
             return quorate.circuitBreaker(name);
         }

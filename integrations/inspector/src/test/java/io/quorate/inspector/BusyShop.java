@@ -86,7 +86,7 @@ final class BusyShop implements AutoCloseable {
         List<CompletableFuture<LockLease>> leases = instances.subList(0, 1 + random.nextInt(instances.size())).stream()
                 .map(each -> each.lock(order).acquireAsync())
                 .toList();
-        instance.circuitBreaker("payments", payments())
+        CircuitBreaker.of(instance, "payments", payments())
                 .tryAcquirePermission()
                 .ifPresent(call -> end(call, random.nextInt(100) < 30));
         work.schedule(

@@ -29,8 +29,8 @@ final class BackendHealthTest {
     void majorityOfTheMembersIsEnoughByDefault() {
         BackendView view = view(true, member(Role.LEADER), member(Role.OBSERVER), member(Role.UNREACHABLE));
 
-        assertThat(BackendHealth.complaint(view, DEFAULTS)).isEmpty();
-        assertThat(BackendHealth.complaint(
+        assertThat(BackendHealth.problem(view, DEFAULTS)).isEmpty();
+        assertThat(BackendHealth.problem(
                         view,
                         DEFAULTS.toBuilder()
                                 .minimumServingMembers(3)
@@ -42,7 +42,7 @@ final class BackendHealthTest {
 
     @Test
     void memberWithoutALeaderDoesNotServe() {
-        assertThat(BackendHealth.complaint(
+        assertThat(BackendHealth.problem(
                         view(true, member(Role.LEADER), member(Role.LOOKING), member(Role.LOOKING)), DEFAULTS))
                 .contains("1 of 3 members serve, 2 are needed");
     }
@@ -50,9 +50,9 @@ final class BackendHealthTest {
     @Test
     void memberIsNotJudgedByItsAverageLatency() {
         BackendView.Member slow =
-                member(Role.STANDALONE, DEFAULTS.slowThreshold().multipliedBy(10), 1);
+                member(Role.STANDALONE, DEFAULTS.minimumResponseTime().multipliedBy(10), 1);
 
-        assertThat(BackendHealth.complaint(view(true, slow), DEFAULTS)).isEmpty();
+        assertThat(BackendHealth.problem(view(true, slow), DEFAULTS)).isEmpty();
     }
 
     @Test
@@ -63,25 +63,25 @@ final class BackendHealthTest {
                 .describeInterval(Duration.ofSeconds(1))
                 .build();
 
-        assertThat(BackendHealth.complaint(view(true, member(Role.STANDALONE, Duration.ZERO, 101)), config))
+        assertThat(BackendHealth.problem(view(true, member(Role.STANDALONE, Duration.ZERO, 101)), config))
                 .isPresent();
-        assertThat(BackendHealth.complaint(view(true, member(Role.STANDALONE, Duration.ZERO, 100)), config))
+        assertThat(BackendHealth.problem(view(true, member(Role.STANDALONE, Duration.ZERO, 100)), config))
                 .isEmpty();
     }
 
     @Test
     void backendThatReportsItselfUnavailableIsUnhealthy() {
-        assertThat(BackendHealth.complaint(view(false, member(Role.LEADER)), DEFAULTS))
+        assertThat(BackendHealth.problem(view(false, member(Role.LEADER)), DEFAULTS))
                 .contains("the backend describes itself as unavailable");
     }
 
     @Test
     void failuresAndSlowOperationsAddUpToTheRatio() {
-        assertThat(BackendHealth.complaint(new CircuitBreaker.CallCounts(20, 5, 4), DEFAULTS))
+        assertThat(BackendHealth.problem(new CircuitBreaker.CallCounts(20, 5, 4), DEFAULTS))
                 .isEmpty();
-        assertThat(BackendHealth.complaint(new CircuitBreaker.CallCounts(20, 5, 5), DEFAULTS))
+        assertThat(BackendHealth.problem(new CircuitBreaker.CallCounts(20, 5, 5), DEFAULTS))
                 .contains("of 20 operations 5 failed and 5 were slow");
-        assertThat(BackendHealth.complaint(new CircuitBreaker.CallCounts(19, 19, 0), DEFAULTS))
+        assertThat(BackendHealth.problem(new CircuitBreaker.CallCounts(19, 19, 0), DEFAULTS))
                 .isEmpty();
     }
 

@@ -241,7 +241,7 @@ final class BreakerDeploymentTest extends RecipeContract {
     }
 
     private CircuitBreaker breaker(Quorate client, CircuitBreakerOptions options) {
-        CircuitBreaker breaker = client.circuitBreaker("payments", options);
+        CircuitBreaker breaker = CircuitBreaker.of(client, "payments", options);
         eventually(() -> breaker.view().authority() == Authority.CLUSTER, "the breaker sees the shared state");
         return breaker;
     }

@@ -20,6 +20,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Shows operators what the entries of circuit breakers say. */
 final class BreakerProjectionTest {
@@ -29,7 +31,7 @@ final class BreakerProjectionTest {
     private static final PublishedWindow BEN = new PublishedWindow(3, new CallCounts(2, 0, 0), "ben");
 
     private final Projection<SortedMap<String, BreakerSnapshot>> projection =
-            Projection.byName(Breakers.ROOT, BreakerProjection::new);
+            Projection.byName(CircuitBreaker.ROOT, BreakerProjection::new);
     private long revision;
 
     @Test
@@ -60,7 +62,7 @@ final class BreakerProjectionTest {
     @Test
     void sharedStateIsShownUnlessItIsOfAnotherVersion() {
         ManualOverride override = ManualOverride.forcedOpen("maintenance", Duration.ofMinutes(1));
-        Agreement open = new Agreement(new Phase.Open(7, 1), 1, override);
+        SharedState open = new SharedState(new CircuitState.Open(7, 1), 1, override);
 
         assertThat(apply(true, put(STATE, open.encode())))
                 .containsEntry("shop/payments", new BreakerSnapshot(State.OPEN, 7, Optional.of(override), List.of()));
@@ -68,6 +70,14 @@ final class BreakerProjectionTest {
         assertThat(apply(false, put(STATE, Bytes.utf8("quorate breaker 2")))).isEmpty();
         assertThat(apply(false, put("/breakers/shop~/payments/windows/0x1", ANA.encode())))
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"calls=4", "failures=-1", "slow=10", "epoch=four", "calls=1000000000000000"})
+    void windowWithAnImpossibleNumberIsIgnored(String lastLine) {
+        Bytes value = Bytes.utf8(ANA.encode().utf8() + lastLine);
+
+        assertThat(apply(true, put("/breakers/mail/windows/0x1", value))).isEmpty();
     }
 
     private SortedMap<String, BreakerSnapshot> apply(boolean initial, Change... changes) {

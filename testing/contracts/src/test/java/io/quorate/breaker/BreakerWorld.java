@@ -36,7 +36,7 @@ final class BreakerWorld implements AutoCloseable {
 
     final ModelFixture fixture;
     final Session observer;
-    final List<Agreement> history = new ArrayList<>();
+    final List<SharedState> history = new ArrayList<>();
     private final CircuitBreakerOptions config;
     private final List<Instance> instances = new ArrayList<>();
     private final List<String> violations = new ArrayList<>();
@@ -50,7 +50,7 @@ final class BreakerWorld implements AutoCloseable {
         this.fixture = new ModelFixture(seed, Duration.ofMillis(seed % 4 * 3));
         this.config = config;
         this.observer = fixture.await(fixture.newBackend().open(fixture.options("observer")));
-        history.add(Agreement.INITIAL);
+        history.add(SharedState.INITIAL);
         observer.watch(ROOT, Watch.Scope.SUBTREE, this::check);
     }
 
@@ -189,7 +189,8 @@ final class BreakerWorld implements AutoCloseable {
     }
 
     private long passed(long epoch) {
-        return history.get(history.size() - 1).phase() instanceof Phase.HalfOpen half && half.epoch() == epoch
+        return history.get(history.size() - 1).circuitState() instanceof CircuitState.HalfOpen half
+                        && half.epoch() == epoch
                 ? IntStream.range(0, config.permittedProbes())
                         .filter(half::hasPassed)
                         .count()
@@ -204,12 +205,12 @@ final class BreakerWorld implements AutoCloseable {
             if (change instanceof WatchBatch.Change.Put put) {
                 Entry entry = put.entry();
                 if (entry.key().equals(ROOT.child("state"))) {
-                    checkState(Agreement.decode(entry.value()));
+                    checkState(SharedState.decode(entry.value()));
                 } else if (entry.key().isChildOf(ROOT.child("permits"))) {
                     later.add(() -> checkPermit(entry));
                 }
             } else if (change.key().equals(ROOT.child("state"))) {
-                history.add(Agreement.INITIAL);
+                history.add(SharedState.INITIAL);
             } else {
                 permits.remove(change.key());
             }
@@ -217,42 +218,42 @@ final class BreakerWorld implements AutoCloseable {
         later.forEach(Runnable::run);
     }
 
-    private void checkState(Agreement next) {
-        Agreement last = history.get(history.size() - 1);
+    private void checkState(SharedState next) {
+        SharedState last = history.get(history.size() - 1);
         history.add(next);
         if (next.equals(last)) {
             violations.add("a commit changed nothing: " + next);
         }
-        if (!next.phase().equals(last.phase()) && last.override() != null && next.override() != null) {
+        if (!next.circuitState().equals(last.circuitState()) && last.override() != null && next.override() != null) {
             violations.add("the state changed under an override: " + last + " to " + next);
         }
-        if (!next.phase().equals(last.phase()) && !follows(last.phase(), next.phase())) {
+        if (!next.circuitState().equals(last.circuitState()) && !follows(last.circuitState(), next.circuitState())) {
             violations.add("the state does not follow from the one before: " + last + " to " + next);
         }
     }
 
-    private boolean follows(Phase last, Phase next) {
-        List<Phase.Trigger> triggers =
-                new ArrayList<>(List.of(new Phase.ThresholdCrossed(), new Phase.WaitOver(), new Phase.ProbeFailed()));
+    private boolean follows(CircuitState last, CircuitState next) {
+        List<CircuitState.Trigger> triggers = new ArrayList<>(List.of(
+                new CircuitState.ThresholdCrossed(), new CircuitState.WaitOver(), new CircuitState.ProbeFailed()));
         for (int slot = 0; slot < config.permittedProbes(); slot++) {
-            if (!(last instanceof Phase.HalfOpen half && half.hasPassed(slot))) {
-                triggers.add(new Phase.ProbePassed(slot));
+            if (!(last instanceof CircuitState.HalfOpen half && half.hasPassed(slot))) {
+                triggers.add(new CircuitState.ProbePassed(slot));
             }
         }
         return triggers.stream()
-                .anyMatch(trigger ->
-                        Phase.next(last, trigger, config.permittedProbes()).equals(next));
+                .anyMatch(trigger -> CircuitState.next(last, trigger, config.permittedProbes())
+                        .equals(next));
     }
 
     private void checkPermit(Entry permit) {
         permits.put(permit.key(), permit);
-        Phase phase = history.get(history.size() - 1).phase();
+        CircuitState circuitState = history.get(history.size() - 1).circuitState();
         String[] name = permit.key().name().split("-", 2);
         if (!permit.isSessionOwned()) {
             violations.add("a permit would outlive its owner: " + permit.key());
         }
-        if (!(phase instanceof Phase.HalfOpen) || phase.epoch() != Long.parseLong(name[0])) {
-            violations.add("a permit of another time: " + permit.key() + " in " + phase);
+        if (!(circuitState instanceof CircuitState.HalfOpen) || circuitState.epoch() != Long.parseLong(name[0])) {
+            violations.add("a permit of another time: " + permit.key() + " in " + circuitState);
         }
         if (Integer.parseInt(name[1]) >= config.permittedProbes()) {
             violations.add("a permit too many: " + permit.key());

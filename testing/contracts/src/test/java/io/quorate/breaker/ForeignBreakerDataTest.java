@@ -79,10 +79,10 @@ final class ForeignBreakerDataTest {
                 "foreign/x"
             })
     void foreignEntryDoesNotKeepABreakerFromItsWork(String place) {
-        String counts = "calls=999999999999999999 failures=999999999999999999 slow=0";
+        String counts = "calls=999999999999999999\nfailures=999999999999999999\nslow=0";
         for (int i = 0; i < 12; i++) {
             model.await(session.commit(Commit.builder()
-                    .create(ROOT.resolve(place + i), Bytes.utf8("epoch=0 " + counts))
+                    .create(ROOT.resolve(place + i), Bytes.utf8("quorate breaker window 1\nepoch=0\n" + counts))
                     .build()));
         }
         model.time().advance(Duration.ofSeconds(3));

@@ -54,11 +54,11 @@ final class GuardedBackendLateAnswersTest {
 
         /** Answers after a time; a healthy backend is quick. */
         private <T> CompletableFuture<T> answer(T good) {
-            long phase = guard.view().epoch();
+            long circuitState = guard.view().epoch();
             Duration time = Duration.ofMillis(random.nextInt(healthy ? 100 : 30_000));
             CompletableFuture<T> answer = new CompletableFuture<>();
             model.time().after(time, () -> {
-                boolean late = guard.view().epoch() != phase;
+                boolean late = guard.view().epoch() != circuitState;
                 if (late != healthy) {
                     answer.complete(good);
                 } else {

@@ -15,6 +15,7 @@ import io.quorate.Quorate;
 import io.quorate.QuorateException.Outcome;
 import io.quorate.QuorateListener;
 import io.quorate.SessionClosedException;
+import io.quorate.Subscription;
 import io.quorate.lease.LockLease;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.Listing;
@@ -40,9 +41,9 @@ final class GuardedBackendTest {
     private static final Key QUEUE = Key.of("/queue");
     private static final GuardedBackendOptions CONFIG =
             GuardedBackendOptions.builder().name("store").build();
-    private static final Duration SLOW = CONFIG.slowThreshold();
+    private static final Duration SLOW = CONFIG.minimumResponseTime();
     private static final Duration LOOK = CONFIG.describeInterval();
-    private static final Duration OPEN = CONFIG.openDuration();
+    private static final Duration OPEN = CONFIG.openCircuitDuration();
 
     private final ModelFixture model = new ModelFixture(1, Duration.ZERO);
     private final TamperedBackend backend = new TamperedBackend(model.backend());
@@ -399,19 +400,43 @@ final class GuardedBackendTest {
     @Test
     void listenerReceivesEachChangeInOrder() {
         Session session = open();
-        List<QuorateListener.Event> told = new ArrayList<>();
-        QuorateListener listener = told::add;
+        List<QuorateListener.Event> received = new ArrayList<>();
+        QuorateListener listener = received::add;
         guard.onChange(listener::onEvent, Runnable::run);
         fail(session);
         backend.answerWith(null);
         pass(OPEN.plusSeconds(1));
 
-        assertThat(told)
+        assertThat(received)
                 .extracting("family", "from", "to", "epoch")
                 .containsExactly(
+                        tuple("store", CircuitBreaker.State.CLOSED, CircuitBreaker.State.CLOSED, 0L),
                         tuple("store", CircuitBreaker.State.CLOSED, CircuitBreaker.State.OPEN, 1L),
                         tuple("store", CircuitBreaker.State.OPEN, CircuitBreaker.State.HALF_OPEN, 2L),
                         tuple("store", CircuitBreaker.State.HALF_OPEN, CircuitBreaker.State.CLOSED, 3L));
+    }
+
+    @Test
+    void waitingChangeIsDroppedWhenItsSubscriptionCloses() {
+        List<Runnable> waiting = new ArrayList<>();
+        List<BreakerEvent.Changed> received = new ArrayList<>();
+        Subscription subscription = guard.onChange(received::add, waiting::add);
+        fail(open());
+
+        subscription.close();
+        waiting.forEach(Runnable::run);
+
+        assertThat(waiting).isNotEmpty();
+        assertThat(received).isEmpty();
+    }
+
+    @Test
+    void closedGuardRefusesAListener() {
+        guard.close();
+
+        assertThatThrownBy(() -> guard.onChange(change -> {}, Runnable::run))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("is closed");
     }
 
     @Test
@@ -499,7 +524,7 @@ final class GuardedBackendTest {
         List<Duration> opened = new ArrayList<>();
         guard.onChange(
                 event -> {
-                    if (event.to() == CircuitBreaker.State.OPEN) {
+                    if (event.to() == CircuitBreaker.State.OPEN && event.from() != event.to()) {
                         opened.add(Duration.ofNanos(model.time().ticker().nanos()));
                     }
                 },

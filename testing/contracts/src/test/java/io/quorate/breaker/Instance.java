@@ -33,7 +33,7 @@ final class Instance {
         EventLoop callbacks = fixture.time().newEventLoop("callbacks of " + name);
         this.context = TestContext.on(counting(fixture.newBackend()), fixture.options(name), callbacks, callbacks);
         fixture.await(context.session());
-        this.breaker = new Breakers(context).get(BreakerWorld.NAME, config);
+        this.breaker = CircuitBreaker.of(context, BreakerWorld.NAME, config);
     }
 
     CircuitBreaker.View view() {

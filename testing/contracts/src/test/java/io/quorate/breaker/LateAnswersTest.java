@@ -97,7 +97,8 @@ final class LateAnswersTest {
             calm();
             assertThat(world.history.subList(before, world.history.size()))
                     .as("while the service is down and %s", meanwhile)
-                    .noneMatch(state -> state.phase() instanceof Phase.Closed closed && closed.epoch() > 0);
+                    .noneMatch(
+                            state -> state.circuitState() instanceof CircuitState.Closed closed && closed.epoch() > 0);
 
             healthy = true;
             callUntil(() -> all(CircuitBreaker.State.CLOSED), "all close");
@@ -106,7 +107,7 @@ final class LateAnswersTest {
             calm();
             assertThat(world.history.subList(closed, world.history.size()))
                     .as("once the service is healthy and %s", meanwhile)
-                    .allMatch(state -> state.phase() instanceof Phase.Closed);
+                    .allMatch(state -> state.circuitState() instanceof CircuitState.Closed);
             callUntil(() -> all(CircuitBreaker.State.CLOSED), "all are closed in the end");
         }
 
@@ -137,10 +138,10 @@ final class LateAnswersTest {
             // The phase of a shared probe is the shared one, whether or not its instance is cut off for a moment.
             boolean isShared = isProbe && instance.view().authority() == CircuitBreaker.Authority.CLUSTER;
             ToIntFunction<Instance> phaseNow = isShared ? this::sharedPhaseOf : this::phaseOf;
-            int phase = phaseNow.applyAsInt(instance);
+            int circuitState = phaseNow.applyAsInt(instance);
             Duration time = Duration.ofMillis(random.nextInt(4) == 0 ? random.nextInt(12_000) : random.nextInt(30));
             world.fixture.time().after(time, () -> {
-                boolean late = phaseNow.applyAsInt(instance) != phase
+                boolean late = phaseNow.applyAsInt(instance) != circuitState
                         || (isProbe && time.compareTo(config.probeTimeout()) > 0);
                 instance.end(permission, late != healthy);
             });

@@ -6,14 +6,14 @@ import io.quorate.mutation.testing.Mutation;
 enum Mistake {
     STATE_IS_CHANGED_WITHOUT_A_GUARD(
             Scenario.OPEN_REACHES_ALL_WITHIN_A_SECOND_AND_A_WATCH,
-            "Participation",
-            "judged.modRevision()",
+            "StateSync",
+            "expected.modRevision()",
             "Op.ANY_REVISION"),
     PERMITS_ARE_NOT_LIMITED(
             Scenario.HALF_OPEN_ADMITS_NO_MORE_PROBES_THAN_PERMITTED,
             "Permits",
             "return -1;",
-            "return slots + (int) participation.ownShare(1_000, half.epoch());"),
+            "return slots + (int) sync.ownShare(1_000, half.epoch());"),
     PERMITS_ARE_GIVEN_UNDER_AN_OLD_STATE(
             Scenario.ALL_INSTANCES_AGREE_AFTER_RANDOM_FAULTS, "Permits", ".guard(Guard.unchanged(state))", ""),
     PERMIT_OUTLIVES_ITS_OWNER(
@@ -22,7 +22,7 @@ enum Mistake {
             ".createOwned(permit.key, null)",
             ".create(permit.key, null)"),
     UNUSED_PERMIT_IS_KEPT(
-            Scenario.UNUSED_PERMIT_IS_GIVEN_BACK,
+            Scenario.UNUSED_PERMIT_IS_RELEASED,
             "Permits",
             "boolean late = now >= permit.endNanos;",
             "boolean late = false;"),
@@ -33,13 +33,13 @@ enum Mistake {
             Scenario.ONE_BAD_INSTANCE_OF_TEN_OPENS_ALONE, "Circuit", "ticksOver >= TICKS_BEFORE_ALONE", "false"),
     WINDOW_IS_PUBLISHED_ALL_THE_TIME(
             Scenario.STEADY_TRAFFIC_COSTS_ONE_WRITE_PER_INSTANCE_AND_SECOND,
-            "Participation",
+            "StateSync",
             "tickAfter(Circuit.TICK);",
             "tickAfter(Circuit.TICK.dividedBy(100));"),
     UNCHANGED_WINDOW_IS_PUBLISHED(
-            Scenario.UNCHANGED_WINDOWS_ARE_NOT_WRITTEN, "Participation", "if (!window.equals(known)) {", "if (true) {"),
+            Scenario.UNCHANGED_WINDOWS_ARE_NOT_WRITTEN, "StateSync", "if (!window.equals(known)) {", "if (true) {"),
     OVERRIDE_IS_IGNORED(
-            Scenario.OVERRIDE_HOLDS_AND_ENDS, "Participation", "if (seen.override() != null) {", "if (false) {"),
+            Scenario.OVERRIDE_HOLDS_AND_ENDS, "StateSync", "if (seen.override() != null) {", "if (false) {"),
     OVERRIDE_NEVER_ENDS(
             Scenario.OVERRIDE_HOLDS_AND_ENDS,
             "Circuit",
@@ -47,9 +47,9 @@ enum Mistake {
             "return true ? Long.MAX_VALUE"),
     DECISION_MADE_ALONE_LASTS(
             Scenario.CUT_OFF_INSTANCE_DECIDES_ALONE_AND_REJOINS,
-            "Participation",
-            "inStep = session.state() == SessionState.CONNECTED;",
-            "inStep = batch.initial();"),
+            "StateSync",
+            "inSync = session.state() == SessionState.CONNECTED;",
+            "inSync = batch.initial();"),
     CUT_OFF_INSTANCE_DOES_NOT_OPEN(
             Scenario.CUT_OFF_INSTANCE_DECIDES_ALONE_AND_REJOINS,
             "Circuit",
@@ -59,9 +59,9 @@ enum Mistake {
             Scenario.OLD_WINDOWS_SAY_NOTHING_ABOUT_A_NEW_EPOCH, "BreakerEntries", "&& window.epoch() == epoch", ""),
     NEW_INSTANCE_WRITES(
             Scenario.NEW_INSTANCES_WRITE_NOTHING,
-            "Participation",
+            "StateSync",
             "progress(now, false); circuit.update(); } private void tickAfter",
-            "if (batch.initial()) { agree(seen.with(new Phase.Closed(seen.phase().epoch() + 1))); }"
+            "if (batch.initial()) { commitState(seen.with(new CircuitState.Closed(seen.circuitState().epoch() + 1))); }"
                     + " progress(now, false); circuit.update(); } private void tickAfter");
 
     private static final int SEEDS = 10;

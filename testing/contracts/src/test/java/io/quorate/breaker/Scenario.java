@@ -23,7 +23,7 @@ enum Scenario {
     HALF_OPEN_ADMITS_NO_MORE_PROBES_THAN_PERMITTED(Scenario::halfOpen),
     FAILING_PROBES_WAIT_LONGER_EACH_ROUND(Scenario::failingProbes),
     PERMIT_OF_A_DEAD_INSTANCE_IS_FREE(Scenario::killedProber),
-    UNUSED_PERMIT_IS_GIVEN_BACK(Scenario::unusedPermit),
+    UNUSED_PERMIT_IS_RELEASED(Scenario::unusedPermit),
     FORGOTTEN_PERMIT_IS_REMOVED(Scenario::forgottenPermit),
     OLD_WINDOWS_SAY_NOTHING_ABOUT_A_NEW_EPOCH(Scenario::oldWindows),
     OVERRIDE_HOLDS_AND_ENDS(Scenario::override),
@@ -50,7 +50,7 @@ enum Scenario {
         if (this == PERMIT_OF_A_DEAD_INSTANCE_IS_FREE) {
             config.permittedProbes(1).probeTimeout(Duration.ofHours(1));
         }
-        if (this == UNUSED_PERMIT_IS_GIVEN_BACK || this == FORGOTTEN_PERMIT_IS_REMOVED) {
+        if (this == UNUSED_PERMIT_IS_RELEASED || this == FORGOTTEN_PERMIT_IS_REMOVED) {
             config.permittedProbes(1).probeTimeout(Duration.ofSeconds(10));
         }
         return config.build();

@@ -41,7 +41,7 @@ final class ThrowingPredicateTest {
                     .sessionTimeout(model.sessionTimeout())
                     .callbackExecutor(model.time().newEventLoop("callbacks"))
                     .openAsync(model.backend()));
-            CircuitBreaker breaker = client.circuitBreaker("payments", config(code, fault));
+            CircuitBreaker breaker = CircuitBreaker.of(client, "payments", config(code, fault));
             breaker.onChange(change -> at(UserCode.LISTENER, code, fault));
             boolean[] healthy = {true};
             for (int round = 0; round < 3; round++) {

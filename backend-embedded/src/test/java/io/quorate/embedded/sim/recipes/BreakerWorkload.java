@@ -88,7 +88,7 @@ final class BreakerWorkload implements Workload {
 
         Instance(RecipeClient client) {
             this.client = client;
-            this.breaker = client.quorate().circuitBreaker(NAME, optionsOf(client.release()));
+            this.breaker = CircuitBreaker.of(client.quorate(), NAME, optionsOf(client.release()));
         }
 
         void callLater() {

@@ -354,12 +354,11 @@ enum RecipeBug {
             "content.entries().keys().stream().reduce(ConfigUpdate.create(),"
                     + " (update, key) -> update.set(key, content.entries().text(key).orElse(\"\")), (one, other) -> one)"),
     /** An instance with an old state overwrites a newer one. */
-    EPOCH_IS_NOT_GUARDED(Source.PARTICIPATION, "judged.modRevision()", "Op.ANY_REVISION"),
+    EPOCH_IS_NOT_GUARDED(Source.STATE_SYNC, "expected.modRevision()", "Op.ANY_REVISION"),
     /** The window of a killed process votes beside that of its successor. */
     DEAD_PREDECESSOR_VOTES(Source.BREAKER_ENTRIES, "&& !isDoubtfulVote", ""),
     /** Every instance gets a permit. */
-    PERMITS_ARE_NOT_LIMITED(
-            Source.PERMITS, "return -1;", "return slots + (int) participation.ownShare(1_000, half.epoch());"),
+    PERMITS_ARE_NOT_LIMITED(Source.PERMITS, "return -1;", "return slots + (int) sync.ownShare(1_000, half.epoch());"),
     /** An instance gets a permit for another state. */
     PERMIT_IS_GIVEN_UNDER_ANOTHER_STATE(Source.PERMITS, ".guard(Guard.unchanged(state))", ""),
     /** A probe begins before its permit is confirmed. */
@@ -369,10 +368,12 @@ enum RecipeBug {
             "if ((permit.stage == Stage.FREE || permit.stage == Stage.REQUESTED) && permit.epoch == half.epoch()"),
     /** An instance does not rejoin the others after a disconnection. */
     BREAKER_STAYS_ALONE(
-            Source.PARTICIPATION, "inStep = session.state() == SessionState.CONNECTED;", "inStep = batch.initial();"),
+            Source.STATE_SYNC, "inSync = session.state() == SessionState.CONNECTED;", "inSync = batch.initial();"),
     /** A local decision remains after the next shared state. */
     DECISION_MADE_ALONE_LASTS(
-            Source.CIRCUIT, "if (otherPhase || !(seen.phase() instanceof Phase.Closed)) { local.reset(now); }", "");
+            Source.CIRCUIT,
+            "if (otherEpoch || !(seen.circuitState() instanceof CircuitState.Closed)) { local.reset(now); }",
+            "");
 
     /** The sources, each as its module and its path below the package {@code io.quorate}. */
     private static final class Source {
@@ -395,7 +396,7 @@ enum RecipeBug {
         static final String RULE = "recipes/lease/GrantRule.java";
         static final String REVOCATION = "recipes/lease/Revocation.java";
         static final String PUBLISHER = "recipes/config/TreePublisher.java";
-        static final String PARTICIPATION = "recipes/breaker/Participation.java";
+        static final String STATE_SYNC = "recipes/breaker/StateSync.java";
         static final String BREAKER_ENTRIES = "recipes/breaker/BreakerEntries.java";
         static final String PERMITS = "recipes/breaker/Permits.java";
         static final String CIRCUIT = "recipes/breaker/Circuit.java";

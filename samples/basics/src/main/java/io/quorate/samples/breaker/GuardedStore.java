@@ -24,13 +24,13 @@ public final class GuardedStore {
             .name("stock")
             .requestVolumeThreshold(5)
             .failureRatio(0.5)
-            .slowThreshold(Duration.ofMillis(300))
+            .minimumResponseTime(Duration.ofMillis(300))
             .rollingWindow(Duration.ofSeconds(5))
             .minimumServingMembers(0)
             .maximumConnections(1_000)
             .describeInterval(Duration.ofMillis(500))
-            .openDuration(Duration.ofMillis(500))
-            .maximumOpenDuration(Duration.ofSeconds(1))
+            .openCircuitDuration(Duration.ofMillis(500))
+            .maximumOpenCircuitDuration(Duration.ofSeconds(1))
             .build();
 
     private GuardedStore() {}
@@ -85,7 +85,7 @@ public final class GuardedStore {
         CountDownLatch reached = new CountDownLatch(1);
         guarded.onChange(
                 change -> {
-                    if (change.to() == state) {
+                    if (change.to() == state && change.from() != state) {
                         reached.countDown();
                     }
                 },

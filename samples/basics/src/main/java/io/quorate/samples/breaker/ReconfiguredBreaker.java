@@ -31,7 +31,7 @@ public final class ReconfiguredBreaker {
 
     private static void run(String uri) throws InterruptedException {
         try (Quorate quorate = Quorate.open(uri)) {
-            CircuitBreaker breaker = quorate.circuitBreaker("orders", CONFIG);
+            CircuitBreaker breaker = CircuitBreaker.of(quorate, "orders", CONFIG);
             System.out.println("The breaker opens at " + breaker.options().failureRatio());
             configureLive(quorate, breaker);
         }

@@ -32,7 +32,7 @@ final class ShopClient implements Shop {
 
     private ShopClient(Quorate quorate, URI service) {
         this.quorate = quorate;
-        this.breaker = quorate.circuitBreaker("payments", CONFIG);
+        this.breaker = CircuitBreaker.of(quorate, "payments", CONFIG);
         this.service = service;
     }
 

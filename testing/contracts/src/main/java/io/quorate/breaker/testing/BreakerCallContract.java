@@ -14,6 +14,7 @@ import io.quorate.spi.testing.VirtualTime;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -59,6 +60,41 @@ abstract class BreakerCallContract extends OneBreakerWorld {
                 },
                 "it still protects its calls");
         assertThat(breaker.view().authority()).isEqualTo(CircuitBreaker.Authority.DETACHED);
+    }
+
+    @Test
+    void breakerOfAClosedClientOpensProbesAndCloses() {
+        Quorate client = open("a");
+        CircuitBreaker breaker = breaker(client, LASTING);
+        CircuitBreaker other = breaker(open("b"), LASTING);
+        await(client.closeAsync());
+        breaker.reconfigure(QUICK);
+
+        fail(breaker, 20);
+
+        eventually(() -> isOpen(breaker), "it opens");
+        eventually(
+                () -> {
+                    probe(breaker, new AtomicInteger());
+                    return isClosed(breaker);
+                },
+                "it closes after its own probes");
+        assertThat(other.view().epoch()).as("changes of the shared state").isZero();
+    }
+
+    @Test
+    void breakerOfAClosedClientRefusesOverrides() {
+        Quorate client = open("a");
+        CircuitBreaker breaker = breaker(client, LASTING);
+        CircuitBreaker.ManualOverride override = CircuitBreaker.ManualOverride.disabled("a test", Duration.ofHours(1));
+
+        await(client.closeAsync());
+
+        assertThatThrownBy(() -> breaker.override(override)).isInstanceOf(SessionClosedException.class);
+        assertThatThrownBy(breaker::clearOverride).isInstanceOf(SessionClosedException.class);
+        assertThatThrownBy(() -> await(breaker.overrideAsync(override))).isInstanceOf(SessionClosedException.class);
+        assertThatThrownBy(() -> breaker.onChange(change -> {})).isInstanceOf(SessionClosedException.class);
+        assertThatThrownBy(() -> client.circuitBreaker(NAME)).isInstanceOf(SessionClosedException.class);
     }
 
     @Test
@@ -136,11 +172,11 @@ abstract class BreakerCallContract extends OneBreakerWorld {
     @Test
     void clientHasOneBreakerOfEachName() {
         Quorate client = open("a");
-        CircuitBreaker breaker = client.circuitBreaker(NAME, QUICK);
+        CircuitBreaker breaker = CircuitBreaker.of(client, NAME, QUICK);
 
-        assertThat(client.circuitBreaker("/" + NAME, QUICK)).isSameAs(breaker);
-        assertThat(client.circuitBreaker("other", QUICK)).isNotSameAs(breaker);
-        assertThatThrownBy(() -> client.circuitBreaker(NAME, LASTING))
+        assertThat(CircuitBreaker.of(client, "/" + NAME, QUICK)).isSameAs(breaker);
+        assertThat(CircuitBreaker.of(client, "other", QUICK)).isNotSameAs(breaker);
+        assertThatThrownBy(() -> CircuitBreaker.of(client, NAME, LASTING))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("reconfigure");
         assertThatThrownBy(() -> client.circuitBreaker("a//b")).isInstanceOf(InvalidKeyException.class);
@@ -149,13 +185,13 @@ abstract class BreakerCallContract extends OneBreakerWorld {
     @Test
     void breakerIsFoundByItsNameWhateverItsOptions() {
         Quorate client = open("a");
-        CircuitBreaker breaker = client.circuitBreaker(NAME, QUICK);
+        CircuitBreaker breaker = CircuitBreaker.of(client, NAME, QUICK);
         assertThat(client.circuitBreaker(NAME)).isSameAs(breaker);
 
         breaker.reconfigure(LASTING);
 
         assertThat(client.circuitBreaker(NAME)).isSameAs(breaker);
-        assertThat(client.circuitBreaker(NAME, QUICK))
+        assertThat(CircuitBreaker.of(client, NAME, QUICK))
                 .as("what it was made with counts, and not what it was changed to while it ran")
                 .isSameAs(breaker);
         assertThat(breaker.options()).isEqualTo(LASTING);
@@ -166,8 +202,8 @@ abstract class BreakerCallContract extends OneBreakerWorld {
     void newPredicatesFindTheSameBreaker() {
         Quorate client = open("a");
 
-        assertThat(client.circuitBreaker(NAME, failingWith("503")))
-                .isSameAs(client.circuitBreaker(NAME, failingWith("503")));
+        assertThat(CircuitBreaker.of(client, NAME, failingWith("503")))
+                .isSameAs(CircuitBreaker.of(client, NAME, failingWith("503")));
     }
 
     private static CircuitBreakerOptions failingWith(String status) {
@@ -183,7 +219,7 @@ abstract class BreakerCallContract extends OneBreakerWorld {
         Quorate client = open("a");
         client.closeAsync();
 
-        assertThatThrownBy(() -> client.circuitBreaker(NAME, QUICK))
+        assertThatThrownBy(() -> CircuitBreaker.of(client, NAME, QUICK))
                 .isInstanceOf(SessionClosedException.class)
                 .hasMessageContaining("open another");
     }
@@ -204,28 +240,68 @@ abstract class BreakerCallContract extends OneBreakerWorld {
         eventually(
                 () -> {
                     probe(breaker, new AtomicInteger());
-                    return events.size() >= 3 && isClosed(breaker);
+                    return events.size() >= 4 && isClosed(breaker);
                 },
                 "it opened and closed");
         assertThat(events)
                 .extracting(CircuitBreaker.Change::to)
-                .startsWith(CircuitBreaker.State.OPEN, CircuitBreaker.State.HALF_OPEN, CircuitBreaker.State.CLOSED);
-        assertThat(events).extracting(CircuitBreaker.Change::epoch).startsWith(1L, 2L, 3L);
-        assertThat(closed).isEmpty();
+                .startsWith(
+                        CircuitBreaker.State.CLOSED,
+                        CircuitBreaker.State.OPEN,
+                        CircuitBreaker.State.HALF_OPEN,
+                        CircuitBreaker.State.CLOSED);
+        assertThat(events).extracting(CircuitBreaker.Change::epoch).startsWith(0L, 1L, 2L, 3L);
+        // The first call may have run before the close.
+        assertThat(closed).allMatch(change -> change.epoch() == 0);
+    }
+
+    @Test
+    void listenerReceivesTheCurrentStateFirst() {
+        CircuitBreaker breaker = breaker(open("a"), LASTING);
+        fail(breaker, 20);
+        eventually(() -> breaker.view().epoch() == 1, "it opens for all");
+
+        CompletableFuture<CircuitBreaker.Change> first = new CompletableFuture<>();
+        breaker.onChange(first::complete);
+
+        CircuitBreaker.State open = CircuitBreaker.State.OPEN;
+        assertThat(await(first))
+                .isEqualTo(new CircuitBreaker.Change(
+                        NAME, open, open, CircuitBreaker.Authority.CLUSTER, 1, Optional.empty()));
+    }
+
+    @Test
+    void waitingChangeIsDroppedWhenItsSubscriptionCloses() {
+        CircuitBreaker breaker = breaker(open("a"), LASTING);
+        List<CircuitBreaker.Change> dropped = new CopyOnWriteArrayList<>();
+        CompletableFuture<CircuitBreaker.Change> delivered = new CompletableFuture<>();
+
+        // Callbacks run one at a time, so those of the further listeners wait for this one.
+        breaker.onChange(first -> {
+            breaker.onChange(dropped::add).close();
+            breaker.onChange(delivered::complete);
+        });
+
+        await(delivered);
+        assertThat(dropped).isEmpty();
     }
 
     /** The callbacks run on the thread that changes the state, which is the strictest case. */
     @Test
     void changeThatAListenerCausesIsReportedAfterItsCause() {
         CircuitBreaker breaker = breaker(open("a", options -> options.callbackExecutor(Runnable::run)), LASTING);
-        breaker.onChange(
-                change -> breaker.reconfigure(LASTING.toBuilder().enabled(false).build()));
+        breaker.onChange(change -> {
+            if (change.to() == CircuitBreaker.State.OPEN) {
+                breaker.reconfigure(LASTING.toBuilder().enabled(false).build());
+            }
+        });
         List<CircuitBreaker.State> states = new CopyOnWriteArrayList<>();
         breaker.onChange(change -> states.add(change.to()));
         fail(breaker, 20);
 
-        eventually(() -> states.size() >= 2, "the breaker opened, and the first listener disabled it");
-        assertThat(states).startsWith(CircuitBreaker.State.OPEN, CircuitBreaker.State.CLOSED);
+        eventually(() -> states.size() >= 3, "the breaker opened, and the first listener disabled it");
+        assertThat(states)
+                .startsWith(CircuitBreaker.State.CLOSED, CircuitBreaker.State.OPEN, CircuitBreaker.State.CLOSED);
     }
 
     @Test

@@ -435,7 +435,7 @@ public abstract class CircuitBreakerContract extends BreakerCallContract {
                 .commit(Commit.builder()
                         .create(STATE, Bytes.utf8("quorate breaker 99\nstate=MELTED"))
                         .build()));
-        CircuitBreaker breaker = client.circuitBreaker(NAME, LASTING);
+        CircuitBreaker breaker = CircuitBreaker.of(client, NAME, LASTING);
         fail(breaker, 40);
 
         eventually(() -> isOpen(breaker), "it decides alone");
@@ -466,8 +466,8 @@ public abstract class CircuitBreakerContract extends BreakerCallContract {
     @Test
     void breakerWhoseNameIsAPrefixOfAnotherIsIndependent() {
         Quorate client = open("a");
-        CircuitBreaker outer = client.circuitBreaker("shop", LASTING);
-        CircuitBreaker inner = client.circuitBreaker("shop/windows/state", LASTING);
+        CircuitBreaker outer = CircuitBreaker.of(client, "shop", LASTING);
+        CircuitBreaker inner = CircuitBreaker.of(client, "shop/windows/state", LASTING);
         eventually(() -> seesSharedState(outer) && seesSharedState(inner), "both are attached");
         fail(inner, 20);
 
@@ -502,7 +502,7 @@ public abstract class CircuitBreakerContract extends BreakerCallContract {
     /** Waits until all instances have seen everything that was published before. */
     private void publishSomethingElse() {
         Quorate other = clients().get(0);
-        CircuitBreaker marker = other.circuitBreaker("marker", LASTING);
+        CircuitBreaker marker = CircuitBreaker.of(other, "marker", LASTING);
         eventually(() -> seesSharedState(marker), "the marker is attached");
         BooleanSupplier passes = () -> {
             fail(marker, 30);

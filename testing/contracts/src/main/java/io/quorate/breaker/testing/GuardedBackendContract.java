@@ -50,15 +50,15 @@ public abstract class GuardedBackendContract extends RecipeContract {
 
     private static final GuardedBackendOptions CONFIG = GuardedBackendOptions.builder()
             .name("store")
-            .openDuration(Duration.ofMillis(200))
-            .maximumOpenDuration(Duration.ofSeconds(1))
+            .openCircuitDuration(Duration.ofMillis(200))
+            .maximumOpenCircuitDuration(Duration.ofSeconds(1))
             .build();
 
     /** Judges only the members, not the operations. */
     private static final GuardedBackendOptions BY_MEMBERS = CONFIG.toBuilder()
             .requestVolumeThreshold(ANY_NUMBER)
             .failureRatio(1)
-            .slowThreshold(Duration.ofSeconds(5))
+            .minimumResponseTime(Duration.ofSeconds(5))
             .rollingWindow(Duration.ofSeconds(10))
             .minimumServingMembers(0)
             .maximumConnections(ANY_NUMBER)
@@ -66,7 +66,7 @@ public abstract class GuardedBackendContract extends RecipeContract {
             .build();
 
     private final List<Session> sessions = new ArrayList<>();
-    private final List<BreakerEvent.Changed> told = new CopyOnWriteArrayList<>();
+    private final List<BreakerEvent.Changed> received = new CopyOnWriteArrayList<>();
 
     /** The service without the guard. */
     @SuppressWarnings("NullAway.Init")
@@ -118,7 +118,7 @@ public abstract class GuardedBackendContract extends RecipeContract {
         GuardedBackend guard = guard(CONFIG.toBuilder()
                 .requestVolumeThreshold(5)
                 .failureRatio(0.5)
-                .slowThreshold(Duration.ofMillis(400))
+                .minimumResponseTime(Duration.ofMillis(400))
                 .rollingWindow(Duration.ofSeconds(10))
                 .minimumServingMembers(0)
                 .maximumConnections(ANY_NUMBER)
@@ -134,12 +134,12 @@ public abstract class GuardedBackendContract extends RecipeContract {
         guarded.eventually(() -> !isClosed(guard), "the guard is open");
         assertRefused(guard, session.get(KEY, Read.LATEST));
         guarded.eventually(
-                () -> told.stream()
+                () -> received.stream()
                         .anyMatch(change ->
                                 change.reason().matches("of [0-9]+ operations [0-9]+ failed and [0-9]+ were slow")),
                 "the listener receives the reason");
-        guarded.eventually(() -> told.size() >= 3, "a probe has failed");
-        assertThat(told)
+        guarded.eventually(() -> received.size() >= 3, "a probe has failed");
+        assertThat(received)
                 .extracting(BreakerEvent.Changed::to)
                 .startsWith(CircuitBreaker.State.OPEN, CircuitBreaker.State.HALF_OPEN, CircuitBreaker.State.OPEN);
         guarded.restore(session);
@@ -267,7 +267,13 @@ public abstract class GuardedBackendContract extends RecipeContract {
     private GuardedBackend guard(GuardedBackendOptions config) {
         guarded = GuardedFixture.around(fixture(), config);
         GuardedBackend guard = (GuardedBackend) guarded.backend();
-        guard.onChange(told::add, Runnable::run);
+        guard.onChange(
+                change -> {
+                    if (change.from() != change.to()) {
+                        received.add(change);
+                    }
+                },
+                Runnable::run);
         return guard;
     }
 
@@ -302,8 +308,8 @@ public abstract class GuardedBackendContract extends RecipeContract {
     }
 
     private String firstReason() {
-        guarded.eventually(() -> !told.isEmpty(), "the listener receives the change");
-        return told.get(0).reason();
+        guarded.eventually(() -> !received.isEmpty(), "the listener receives the change");
+        return received.get(0).reason();
     }
 
     private static boolean isClosed(GuardedBackend guard) {

@@ -34,7 +34,7 @@ abstract class OneBreakerWorld extends RecipeContract {
             QUICK.toBuilder().openCircuitDuration(Duration.ofHours(1)).build();
 
     final CircuitBreaker breaker(Quorate client, CircuitBreakerOptions options) {
-        CircuitBreaker breaker = client.circuitBreaker(NAME, options);
+        CircuitBreaker breaker = CircuitBreaker.of(client, NAME, options);
         eventually(() -> seesSharedState(breaker), "the breaker sees the shared state");
         return breaker;
     }

@@ -16,41 +16,42 @@ import org.jspecify.annotations.Nullable;
  * @param override the override that holds, if there is one
  * @param elapsed the part of the override's time that instances have counted, so that their successors continue from it
  */
-record Agreement(Phase phase, long overrides, @Nullable ManualOverride override, Duration elapsed) {
+record SharedState(
+        CircuitState circuitState, long overrides, @Nullable ManualOverride override, Duration elapsed) {
 
     /** The state before an instance has written one. */
-    static final Agreement INITIAL = new Agreement(Phase.INITIAL, 0, null);
+    static final SharedState INITIAL = new SharedState(CircuitState.INITIAL, 0, null);
 
     private static final String HEADING = "quorate breaker 1";
 
     /** Larger than any number that an instance writes, and safe from overflows. */
     private static final long MAX_NUMBER = 1L << 62;
 
-    Agreement(Phase phase, long overrides, @Nullable ManualOverride override) {
-        this(phase, overrides, override, Duration.ZERO);
+    SharedState(CircuitState circuitState, long overrides, @Nullable ManualOverride override) {
+        this(circuitState, overrides, override, Duration.ZERO);
     }
 
-    Agreement with(Phase next) {
-        return new Agreement(next, overrides, override, elapsed);
+    SharedState with(CircuitState next) {
+        return new SharedState(next, overrides, override, elapsed);
     }
 
-    Agreement withElapsed(Duration counted) {
-        return new Agreement(phase, overrides, override, counted);
+    SharedState withElapsed(Duration counted) {
+        return new SharedState(circuitState, overrides, override, counted);
     }
 
-    Agreement overriddenBy(ManualOverride next) {
-        return new Agreement(phase, overrides + 1, next);
+    SharedState overriddenBy(ManualOverride next) {
+        return new SharedState(circuitState, overrides + 1, next);
     }
 
-    Agreement withoutOverride() {
-        return new Agreement(phase, overrides, null);
+    SharedState withoutOverride() {
+        return new SharedState(circuitState, overrides, null);
     }
 
     Bytes encode() {
-        Fields fields = new Fields().put("state", phase.state().name()).put("epoch", phase.epoch());
-        if (phase instanceof Phase.Open open) {
+        Fields fields = new Fields().put("state", circuitState.state().name()).put("epoch", circuitState.epoch());
+        if (circuitState instanceof CircuitState.Open open) {
             fields.put("round", open.round());
-        } else if (phase instanceof Phase.HalfOpen half) {
+        } else if (circuitState instanceof CircuitState.HalfOpen half) {
             fields.put("round", half.round()).put("passed", half.passed());
         }
         fields.put("overrides", overrides);
@@ -70,7 +71,7 @@ record Agreement(Phase phase, long overrides, @Nullable ManualOverride override,
      *
      * @throws IllegalArgumentException if it is malformed or of another version
      */
-    static Agreement decode(@Nullable Bytes value) {
+    static SharedState decode(@Nullable Bytes value) {
         if (value == null) {
             // An entry without a value is only the parent of others.
             return INITIAL;
@@ -82,15 +83,16 @@ record Agreement(Phase phase, long overrides, @Nullable ManualOverride override,
                 ? 0
                 : Math.min(
                         number(fields, "elapsedMillis"), override.timeToLive().toMillis());
-        return new Agreement(phase(fields), number(fields, "overrides"), override, Duration.ofMillis(elapsedMillis));
+        return new SharedState(
+                circuitState(fields), number(fields, "overrides"), override, Duration.ofMillis(elapsedMillis));
     }
 
-    private static Phase phase(Fields fields) {
+    private static CircuitState circuitState(Fields fields) {
         long epoch = number(fields, "epoch");
         return switch (text(fields, "state")) {
-            case "CLOSED" -> new Phase.Closed(epoch);
-            case "OPEN" -> new Phase.Open(epoch, round(fields));
-            case "HALF_OPEN" -> new Phase.HalfOpen(epoch, round(fields), number(fields, "passed"));
+            case "CLOSED" -> new CircuitState.Closed(epoch);
+            case "OPEN" -> new CircuitState.Open(epoch, round(fields));
+            case "HALF_OPEN" -> new CircuitState.HalfOpen(epoch, round(fields), number(fields, "passed"));
             default -> throw new IllegalArgumentException("the state is unknown");
         };
     }

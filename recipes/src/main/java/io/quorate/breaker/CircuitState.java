@@ -15,12 +15,12 @@ import java.util.Optional;
  *     └─────────────────────── ProbePassed, the last ──────┘
  * </pre>
  */
-sealed interface Phase {
+sealed interface CircuitState {
 
-    /** The phase of a new breaker. */
-    Phase INITIAL = new Closed(0);
+    /** The state of a new breaker. */
+    CircuitState INITIAL = new Closed(0);
 
-    /** Returns the number of this phase, which rises by one with each change of state. */
+    /** Returns the number of this state, which rises by one with each change of state. */
     long epoch();
 
     /** Returns the state as users see it. */
@@ -29,9 +29,9 @@ sealed interface Phase {
     /**
      * Calls pass.
      *
-     * @param epoch the number of the phase
+     * @param epoch the number of the state
      */
-    record Closed(long epoch) implements Phase {
+    record Closed(long epoch) implements CircuitState {
         @Override
         public State state() {
             return State.CLOSED;
@@ -41,10 +41,10 @@ sealed interface Phase {
     /**
      * Calls are rejected.
      *
-     * @param epoch the number of the phase
+     * @param epoch the number of the state
      * @param round the number of rounds of probes that have failed since the circuit was closed
      */
-    record Open(long epoch, int round) implements Phase {
+    record Open(long epoch, int round) implements CircuitState {
 
         private static final int MAX_DOUBLINGS = 4;
 
@@ -65,11 +65,11 @@ sealed interface Phase {
     /**
      * Probes pass.
      *
-     * @param epoch the number of the phase
+     * @param epoch the number of the state
      * @param round the number of rounds of probes that have failed since the circuit was closed
      * @param passed the slots whose probe succeeded, one bit each
      */
-    record HalfOpen(long epoch, int round, long passed) implements Phase {
+    record HalfOpen(long epoch, int round, long passed) implements CircuitState {
         @Override
         public State state() {
             return State.HALF_OPEN;
@@ -87,7 +87,7 @@ sealed interface Phase {
         }
     }
 
-    /** An event that changes the phase. */
+    /** An event that changes the state. */
     sealed interface Trigger {}
 
     /** Calls fail too often. */
@@ -107,28 +107,28 @@ sealed interface Phase {
     record ProbeFailed() implements Trigger {}
 
     /**
-     * Returns the phase that follows.
+     * Returns the state that follows.
      *
      * @param permittedProbes the number of probes that must succeed
-     * @return the same phase if the trigger does not apply to it
+     * @return the same state if the trigger does not apply to it
      */
-    static Phase next(Phase phase, Trigger trigger, int permittedProbes) {
-        long epoch = phase.epoch() + 1;
-        if (phase instanceof Closed && trigger instanceof ThresholdCrossed) {
+    static CircuitState next(CircuitState circuitState, Trigger trigger, int permittedProbes) {
+        long epoch = circuitState.epoch() + 1;
+        if (circuitState instanceof Closed && trigger instanceof ThresholdCrossed) {
             return new Open(epoch, 0);
         }
-        if (phase instanceof Open open && trigger instanceof WaitOver) {
+        if (circuitState instanceof Open open && trigger instanceof WaitOver) {
             return new HalfOpen(epoch, open.round(), 0);
         }
-        if (phase instanceof HalfOpen half && trigger instanceof ProbeFailed) {
+        if (circuitState instanceof HalfOpen half && trigger instanceof ProbeFailed) {
             return new Open(epoch, half.round() + 1);
         }
-        if (phase instanceof HalfOpen half && trigger instanceof ProbePassed probe) {
+        if (circuitState instanceof HalfOpen half && trigger instanceof ProbePassed probe) {
             long passed = half.passed() | 1L << probe.slot();
             return Long.bitCount(passed) >= permittedProbes
                     ? new Closed(epoch)
                     : new HalfOpen(half.epoch(), half.round(), passed);
         }
-        return phase;
+        return circuitState;
     }
 }

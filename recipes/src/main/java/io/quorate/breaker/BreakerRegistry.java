@@ -1,9 +1,10 @@
 package io.quorate.breaker;
 
 import static io.quorate.internal.Printable.printable;
+import static java.util.Objects.requireNonNull;
 
-import io.quorate.Key;
 import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.RecipeHost;
 import io.quorate.spi.Session;
 import io.quorate.spi.Ticker;
 import java.util.concurrent.ConcurrentHashMap;
@@ -12,10 +13,7 @@ import java.util.concurrent.ConcurrentMap;
 /**
  * The circuit breakers of one client. There is one for each name, because two would each see only a part of the calls.
  */
-public final class Breakers {
-
-    /** Where the circuit breakers are. */
-    public static final Key ROOT = Key.of("/breakers");
+final class BreakerRegistry {
 
     private static final CircuitBreakerOptions DEFAULTS =
             CircuitBreakerOptions.builder().build();
@@ -26,9 +24,12 @@ public final class Breakers {
     /** A breaker and its first options, without the predicates. */
     private record Known(SharedCircuitBreaker breaker, CircuitBreakerOptions first) {}
 
-    /** Creates it without a breaker. */
-    public Breakers(RecipeContext context) {
+    private BreakerRegistry(RecipeContext context) {
         this.context = context;
+    }
+
+    static BreakerRegistry of(RecipeHost host) {
+        return host.context().shared(BreakerRegistry.class, BreakerRegistry::new);
     }
 
     /**
@@ -37,7 +38,7 @@ public final class Breakers {
      *
      * @throws io.quorate.InvalidKeyException if the name breaks the grammar of keys
      */
-    public CircuitBreaker get(String name) {
+    CircuitBreaker get(String name) {
         return known(name, DEFAULTS).breaker();
     }
 
@@ -47,8 +48,8 @@ public final class Breakers {
      * @throws io.quorate.InvalidKeyException if the name breaks the grammar of keys
      * @throws IllegalArgumentException if there is one that began with other options, apart from the predicates
      */
-    public CircuitBreaker get(String name, CircuitBreakerOptions options) {
-        Known known = known(name, options);
+    CircuitBreaker get(String name, CircuitBreakerOptions options) {
+        Known known = known(name, requireNonNull(options, "options"));
         if (!known.first().equals(withoutPredicates(options))) {
             throw new IllegalArgumentException(printable(
                     known.breaker() + " exists in this client with other options; use reconfigure to change them"));
@@ -57,11 +58,15 @@ public final class Breakers {
     }
 
     private Known known(String written, CircuitBreakerOptions options) {
+        requireNonNull(written, "name");
+        context.ensureNotClosed();
         String name = written.startsWith("/") ? written.substring(1) : written;
         Known found = byName.get(name);
         if (found != null) {
             return found;
         }
+        // A task that finishes while the client is closing can still get its breaker, but cannot start one.
+        context.ensureOpen();
         Known created =
                 new Known(new SharedCircuitBreaker(name, context, options, ticker()), withoutPredicates(options));
         Known other = byName.putIfAbsent(name, created);

@@ -32,9 +32,9 @@ import org.slf4j.Logger;
  * condition that the state has not changed since. Each waits for a short time of its own first, so that they do not all
  * commit at once.
  */
-final class Participation {
+final class StateSync {
 
-    private static final Logger log = EscapingLogger.of(Participation.class);
+    private static final Logger log = EscapingLogger.of(StateSync.class);
 
     /** The longest time that an instance waits before it commits a change that all can see. */
     static final long STAGGER_NANOS = Duration.ofMillis(100).toNanos();
@@ -55,7 +55,7 @@ final class Participation {
     private final Timer ticks;
     private final Timer alarm;
     private long alarmNanos = Long.MAX_VALUE;
-    private boolean inStep;
+    private boolean inSync;
     private boolean ended;
     private boolean committing;
     private boolean publishing;
@@ -66,7 +66,7 @@ final class Participation {
 
     private long overSinceNanos;
 
-    Participation(Circuit circuit, Session session, String name, Key root) {
+    StateSync(Circuit circuit, Session session, String name, Key root) {
         this.circuit = circuit;
         this.session = session;
         this.ticks = new Timer(session, circuit::locked);
@@ -93,7 +93,7 @@ final class Participation {
 
     /** Removes the calls that this instance has published, and returns its probes. */
     void withdraw() {
-        permits.giveAllBack();
+        permits.releaseAll();
         if (entries.window(windowKey) != null || publishing) {
             commit(Commit.builder().delete(windowKey).build(), result -> {});
         }
@@ -107,16 +107,16 @@ final class Participation {
             end();
             circuit.ended(this);
         } else if (state == SessionState.SUSPENDED) {
-            // The next batch brings the instance back into step. It comes after the reconnection even if nothing has
+            // The next batch brings the instance back in sync. It comes after the reconnection even if nothing has
             // changed.
-            inStep = false;
+            inSync = false;
             circuit.detached(nanos());
         }
     }
 
     private void end() {
         ended = true;
-        inStep = false;
+        inSync = false;
         states.close();
         ticks.cancel();
         alarm.cancel();
@@ -149,8 +149,8 @@ final class Participation {
 
     private void watchEnded(QuorateException cause) {
         watch = null;
-        if (!ended && inStep) {
-            inStep = false;
+        if (!ended && inSync) {
+            inSync = false;
             log.warn("Circuit breaker '{}' decides alone for a while: {}", name, cause.getMessage());
             circuit.detached(nanos());
         }
@@ -164,20 +164,20 @@ final class Participation {
         }
         long now = nanos();
         entries.apply(batch, now);
-        Agreement seen = entries.agreement();
+        SharedState seen = entries.sharedState();
         if (seen == null) {
-            if (inStep || batch.initial()) {
+            if (inSync || batch.initial()) {
                 log.warn(
                         "Circuit breaker '{}' decides alone, because this version does not understand its shared state",
                         name);
             }
-            inStep = false;
+            inSync = false;
             circuit.detached(now);
             return;
         }
-        inStep = session.state() == SessionState.CONNECTED;
+        inSync = session.state() == SessionState.CONNECTED;
         Entry state = entries.state();
-        circuit.agreed(seen, state == null ? 0 : state.createRevision(), now);
+        circuit.onSharedState(seen, state == null ? 0 : state.createRevision(), now);
         progress(now, false);
         circuit.update();
     }
@@ -193,14 +193,14 @@ final class Participation {
         if (watch == null) {
             watchAgain();
         }
-        if (inStep && options().enabled()) {
+        if (inSync && options().enabled()) {
             boolean changing = progress(now, true);
             if (!changing) {
                 publish();
                 storeOverrideAge(now, AGE_INTERVAL);
             }
         }
-        if (inStep) {
+        if (inSync) {
             removeLeftovers();
         }
     }
@@ -210,11 +210,11 @@ final class Participation {
      * of all instances would start its time again.
      */
     void storeOverrideAge(long now, Duration behind) {
-        Agreement seen = entries.agreement();
-        if (inStep && seen != null && seen.override() != null) {
+        SharedState seen = entries.sharedState();
+        if (inSync && seen != null && seen.override() != null) {
             Duration age = circuit.overrideAge(now);
             if (age.minus(seen.elapsed()).compareTo(behind) >= 0) {
-                agree(seen.withElapsed(age));
+                commitState(seen.withElapsed(age));
             }
         }
     }
@@ -228,45 +228,46 @@ final class Participation {
     }
 
     /** Does what the entries and the time require. Returns whether a change of the state is under way. */
-    private boolean progress(long now, boolean atItsTick) {
-        Agreement seen = entries.agreement();
-        if (!inStep || seen == null || !options().enabled()) {
+    private boolean progress(long now, boolean atTick) {
+        SharedState seen = entries.sharedState();
+        if (!inSync || seen == null || !options().enabled()) {
             return false;
         }
         if (seen.override() != null) {
-            permits.giveAllBack();
+            permits.releaseAll();
             return now >= circuit.overrideEndsNanos()
-                    ? agree(seen.withoutOverride())
+                    ? commitState(seen.withoutOverride())
                     : wakeUp(circuit.overrideEndsNanos(), now);
         }
-        if (seen.phase() instanceof Phase.HalfOpen half) {
-            Optional<Phase.Trigger> completion = half.completion(options().permittedProbes());
+        if (seen.circuitState() instanceof CircuitState.HalfOpen half) {
+            Optional<CircuitState.Trigger> completion =
+                    half.completion(options().permittedProbes());
             if (completion.isPresent()) {
                 return trigger(seen, completion.get());
             }
             permits.progress(half, now);
             return false;
         }
-        permits.giveAllBack();
-        if (seen.phase() instanceof Phase.Open open) {
-            long due = circuit.phaseSeenNanos() + open.waitNanos(options()) + ownShare(STAGGER_NANOS, open.epoch());
-            return now >= due ? trigger(seen, new Phase.WaitOver()) : wakeUp(due, now);
+        permits.releaseAll();
+        if (seen.circuitState() instanceof CircuitState.Open open) {
+            long due = circuit.stateSeenNanos() + open.waitNanos(options()) + ownShare(STAGGER_NANOS, open.epoch());
+            return now >= due ? trigger(seen, new CircuitState.WaitOver()) : wakeUp(due, now);
         }
-        return judge(seen, now, atItsTick);
+        return evaluate(seen, now, atTick);
     }
 
     /**
      * Opens the breaker if the calls of all instances fail too often, but a moment after this instance has seen that
      * first.
      */
-    private boolean judge(Agreement seen, long now, boolean atItsTick) {
+    private boolean evaluate(SharedState seen, long now, boolean atTick) {
         OpeningDecision decision = decision();
         if (!decision.forAll()) {
             overEpoch = -1;
             return false;
         }
-        if (overEpoch != seen.phase().epoch()) {
-            overEpoch = seen.phase().epoch();
+        if (overEpoch != seen.circuitState().epoch()) {
+            overEpoch = seen.circuitState().epoch();
             overSinceNanos = now;
         }
         long due = overSinceNanos;
@@ -274,16 +275,16 @@ final class Participation {
             // The others publish their calls within a tick. Without them, one bad instance would open the breaker for
             // all.
             due += Circuit.TICK.toNanos() + STAGGER_NANOS;
-        } else if (!atItsTick) {
+        } else if (!atTick) {
             // Each instance has its ticks at a moment of its own already.
             due += ownShare(STAGGER_NANOS, overEpoch);
         }
-        return now >= due ? trigger(seen, new Phase.ThresholdCrossed()) : wakeUp(due, now);
+        return now >= due ? trigger(seen, new CircuitState.ThresholdCrossed()) : wakeUp(due, now);
     }
 
     OpeningDecision decision() {
-        Agreement seen = entries.agreement();
-        long epoch = seen == null ? 0 : seen.phase().epoch();
+        SharedState seen = entries.sharedState();
+        long epoch = seen == null ? 0 : seen.circuitState().epoch();
         PublishedWindow own =
                 new PublishedWindow(epoch, circuit.counts(), session.options().ownerName());
         List<CallCounts> others =
@@ -311,11 +312,11 @@ final class Participation {
     // ---------------------------------------------------------------- commits
 
     private void publish() {
-        if (publishing || !(entries.phase() instanceof Phase.Closed phase)) {
+        if (publishing || !(entries.circuitState() instanceof CircuitState.Closed circuitState)) {
             return;
         }
         PublishedWindow window = new PublishedWindow(
-                phase.epoch(), circuit.counts(), session.options().ownerName());
+                circuitState.epoch(), circuit.counts(), session.options().ownerName());
         PublishedWindow known = entries.window(windowKey);
         Commit.Builder change = Commit.builder();
         if (window.counts().calls() == 0) {
@@ -337,17 +338,18 @@ final class Participation {
         commit(change.build(), result -> publishing = false);
     }
 
-    private boolean trigger(Agreement seen, Phase.Trigger trigger) {
-        return agree(next(seen, trigger));
+    private boolean trigger(SharedState seen, CircuitState.Trigger trigger) {
+        return commitState(next(seen, trigger));
     }
 
     /** Returns the shared state after a trigger. */
-    Agreement next(Agreement seen, Phase.Trigger trigger) {
-        return seen.with(Phase.next(seen.phase(), trigger, options().permittedProbes()));
+    SharedState next(SharedState seen, CircuitState.Trigger trigger) {
+        return seen.with(
+                CircuitState.next(seen.circuitState(), trigger, options().permittedProbes()));
     }
 
-    private boolean agree(Agreement next) {
-        return agree(next, null, failure -> {});
+    private boolean commitState(SharedState next) {
+        return commitState(next, null, failure -> {});
     }
 
     /**
@@ -355,17 +357,17 @@ final class Participation {
      *
      * @return whether the commit is under way; there is only one at a time
      */
-    boolean agree(Agreement next, @Nullable Op together, Consumer<@Nullable Throwable> onEnd) {
+    boolean commitState(SharedState next, @Nullable Op together, Consumer<@Nullable Throwable> onEnd) {
         if (committing || ended) {
             return false;
         }
         committing = true;
         Commit.Builder change = Commit.builder();
-        Entry judged = entries.state();
+        Entry expected = entries.state();
         change.op(
-                judged == null
+                expected == null
                         ? new Op.Create(entries.stateKey(), next.encode(), Op.Lifetime.PERSISTENT)
-                        : new Op.Update(entries.stateKey(), next.encode(), judged.modRevision()));
+                        : new Op.Update(entries.stateKey(), next.encode(), expected.modRevision()));
         if (together != null) {
             change.op(together);
         }
@@ -378,7 +380,7 @@ final class Participation {
 
     /** Commits. After a failure, the next batch or tick tries again if the change still makes sense. */
     void commit(Commit commit, Consumer<@Nullable Throwable> onEnd) {
-        long judgedRevision = entries.revision();
+        long seenRevision = entries.revision();
         Failures.commit(session, commit)
                 .whenComplete((done, failure) -> circuit.locked(() -> {
                     onEnd.accept(failure);
@@ -387,7 +389,7 @@ final class Participation {
                     }
                     // A batch that arrived in the meantime could not act. After a failure without a new batch, the same
                     // commit would fail again.
-                    if (!ended && (failure == null || entries.revision() > judgedRevision)) {
+                    if (!ended && (failure == null || entries.revision() > seenRevision)) {
                         progress(nanos(), false);
                         circuit.update();
                     }
@@ -402,8 +404,8 @@ final class Participation {
     }
 
     /** Returns whether this instance sees the shared state as it is now. */
-    boolean isInStep() {
-        return inStep;
+    boolean isInSync() {
+        return inSync;
     }
 
     long revision() {
@@ -412,7 +414,7 @@ final class Participation {
 
     @Nullable
     Probe takeProbe(long now) {
-        return entries.phase() instanceof Phase.HalfOpen half ? permits.take(half, now) : null;
+        return entries.circuitState() instanceof CircuitState.HalfOpen half ? permits.take(half, now) : null;
     }
 
     CircuitBreakerOptions options() {
