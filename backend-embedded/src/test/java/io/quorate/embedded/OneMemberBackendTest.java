@@ -7,14 +7,11 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The contract of backends on ensembles of several sizes, in memory and on disk. */
-final class EmbeddedBackendContractTest {
+/** The contract of backends on one member, in memory and on disk. */
+final class OneMemberBackendTest {
 
     @Nested
     final class OneMember extends BackendContract implements OnOneMember {}
-
-    @Nested
-    final class ThreeMembers extends BackendContract implements OnThreeMembers {}
 
     /** The contract of backends on one durable member. */
     @Nested
@@ -26,23 +23,6 @@ final class EmbeddedBackendContractTest {
         @RegisterExtension
         static final SharedEnsemble ENSEMBLE = new SharedEnsemble(
                 () -> EnsembleOptions.builder(1).directory(directory).build());
-
-        @Override
-        public BackendFixture newFixture() {
-            return ENSEMBLE.newFixture();
-        }
-    }
-
-    /** The contract of backends on five durable members. */
-    @Nested
-    final class FiveDurableMembers extends BackendContract {
-
-        @TempDir
-        private static Path directory = Path.of("set by JUnit");
-
-        @RegisterExtension
-        static final SharedEnsemble ENSEMBLE = new SharedEnsemble(
-                () -> EnsembleOptions.builder(5).directory(directory).build());
 
         @Override
         public BackendFixture newFixture() {
