@@ -15,7 +15,6 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
             "org.apache.zookeeper..",
             "org.slf4j",
             "org.jspecify.annotations");
-    private static final Set<String> CLOCK_READERS = Set.of();
     private static final Set<String> THREAD_OWNERS =
             Set.of("io.quorate.remote.Connection", "io.quorate.remote.SessionEventLoop", "io.quorate.remote.Servers");
     private static final Set<String> RANDOM_SOURCES = Set.of("io.quorate.remote.Tickets");
@@ -23,11 +22,6 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
     @Override
     protected Set<String> allowedPackages() {
         return ALLOWED_PACKAGES;
-    }
-
-    @Override
-    protected Set<String> clockReaders() {
-        return CLOCK_READERS;
     }
 
     @Override

@@ -19,19 +19,4 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
                 "io.micrometer.core.instrument..",
                 "org.jspecify.annotations");
     }
-
-    @Override
-    protected Set<String> clockReaders() {
-        return Set.of();
-    }
-
-    @Override
-    protected Set<String> threadOwners() {
-        return Set.of();
-    }
-
-    @Override
-    protected Set<String> randomSources() {
-        return Set.of();
-    }
 }

@@ -25,19 +25,4 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
                 "org.junit.jupiter.api.extension",
                 "org.springframework..");
     }
-
-    @Override
-    protected Set<String> clockReaders() {
-        return Set.of();
-    }
-
-    @Override
-    protected Set<String> threadOwners() {
-        return Set.of();
-    }
-
-    @Override
-    protected Set<String> randomSources() {
-        return Set.of();
-    }
 }

@@ -19,7 +19,6 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
             // The default of the clock that due times are compared with.
             "io.quorate.job.ScheduledJob");
     private static final Set<String> THREAD_OWNERS = Set.of("io.quorate.client.CallbackThreads");
-    private static final Set<String> RANDOM_SOURCES = Set.of();
 
     @Override
     protected Class<?> mainClass() {
@@ -39,11 +38,6 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
     @Override
     protected Set<String> threadOwners() {
         return THREAD_OWNERS;
-    }
-
-    @Override
-    protected Set<String> randomSources() {
-        return RANDOM_SOURCES;
     }
 
     @Test

@@ -21,14 +21,4 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
     protected Set<String> clockReaders() {
         return Set.of("io.quorate.embedded.log.LogTool");
     }
-
-    @Override
-    protected Set<String> threadOwners() {
-        return Set.of();
-    }
-
-    @Override
-    protected Set<String> randomSources() {
-        return Set.of();
-    }
 }

@@ -20,22 +20,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
     }
 
     @Override
-    protected Set<String> clockReaders() {
-        return Set.of();
-    }
-
-    @Override
     protected Set<String> propertyReaders() {
         return Set.of(ServerProperties.class.getName());
-    }
-
-    @Override
-    protected Set<String> threadOwners() {
-        return Set.of();
-    }
-
-    @Override
-    protected Set<String> randomSources() {
-        return Set.of();
     }
 }

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.TestInstance;
 /**
  * The architecture tests that every module passes.
  *
- * <p>A subclass is nearly empty: it names the classes that may read a clock, start a thread or draw a random number,
- * the packages that the module may use, and adds the rules that hold for its module alone.
+ * <p>A subclass names the packages that its module may use, and adds the rules that hold for that module alone. By
+ * default, no class may read a clock, start a thread or draw a random number: a subclass states the exceptions.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 public abstract class ArchitectureContract {
@@ -40,7 +40,9 @@ public abstract class ArchitectureContract {
     protected abstract Set<String> allowedPackages();
 
     /** Returns the names of the classes that may read a clock or block on one. */
-    protected abstract Set<String> clockReaders();
+    protected Set<String> clockReaders() {
+        return Set.of();
+    }
 
     /** Returns the names of the classes that may read the system properties of a product that they replace. */
     protected Set<String> propertyReaders() {
@@ -48,10 +50,14 @@ public abstract class ArchitectureContract {
     }
 
     /** Returns the names of the classes that may start a thread or create an executor. */
-    protected abstract Set<String> threadOwners();
+    protected Set<String> threadOwners() {
+        return Set.of();
+    }
 
     /** Returns the names of the classes that may draw from a source of randomness that no seed decides. */
-    protected abstract Set<String> randomSources();
+    protected Set<String> randomSources() {
+        return Set.of();
+    }
 
     /** Checks a rule against the main classes of the module. */
     protected final void check(ArchRule rule) {
