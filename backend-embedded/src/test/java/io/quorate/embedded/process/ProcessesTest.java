@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A short run of {@code .ci/jepsen}. */
+/** A short run of {@code .ci/chaos}. */
 @Timeout(600)
 class ProcessesTest {
 

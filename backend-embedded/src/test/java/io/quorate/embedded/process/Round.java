@@ -249,7 +249,7 @@ final class Round {
                 "plain reads",
                 operations.stream().filter(each -> !each.latest()).count());
         events.put("processes", (long) ensemble.lives().size());
-        events.put(Jepsen.CHANGES, (long) injection.changes());
+        events.put(Chaos.CHANGES, (long) injection.changes());
     }
 
     private void addAll(Collection<String> found) {

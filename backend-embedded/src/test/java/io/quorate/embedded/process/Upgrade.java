@@ -8,7 +8,7 @@ import java.util.Random;
 
 /**
  * Upgrades the members of an ensemble one at a time while clients use it, and judges what the clients saw like
- * {@link Jepsen}.
+ * {@link Chaos}.
  *
  * <p>{@code Upgrade JARS [SEED]} begins with an earlier release, whose jars the first argument names. Some members
  * return to it, others are killed. In the end, all of them use the present format, and the earlier release refuses

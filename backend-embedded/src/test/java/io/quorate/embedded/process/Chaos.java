@@ -16,12 +16,12 @@ import java.util.stream.Stream;
  * Runs members in their own processes, which are killed, paused and cut off while clients use them, like Kingsbury's
  * Jepsen. At the end, it checks the answers that the clients received.
  *
- * <p>{@code Jepsen MINUTES [SEED]} runs one {@link Round} after another, with three or five members each. {@code Jepsen
- * kills=COUNT [SEED]} instead kills the given number of members, mostly leaders, and {@code Jepsen changes=COUNT
- * [SEED]} removes and adds members so many times, with kills in between. It prints the injected faults, any violations,
- * and finally one line {@code operations=N faults=N violations=N changes=N}. It exits with 1 if there are violations.
+ * <p>{@code Chaos MINUTES [SEED]} runs one {@link Round} after another, with three or five members each. {@code Chaos
+ * kills=COUNT [SEED]} instead kills the given number of members, mostly leaders, and {@code Chaos changes=COUNT [SEED]}
+ * removes and adds members so many times, with kills in between. It prints the injected faults, any violations, and
+ * finally one line {@code operations=N faults=N violations=N changes=N}. It exits with 1 if there are violations.
  */
-final class Jepsen {
+final class Chaos {
 
     private static final long ROUND_NANOS = TimeUnit.MINUTES.toNanos(3);
     private static final String KILLS = "kills=";
@@ -53,25 +53,25 @@ final class Jepsen {
     private int violations;
     private int rounds;
 
-    private Jepsen(Path directory, long seed) {
+    private Chaos(Path directory, long seed) {
         this.directory = directory;
         this.random = new Random(seed);
     }
 
     public static void main(String[] arguments) throws Exception {
         long seed = arguments.length > 1 ? Long.parseLong(arguments[1]) : System.nanoTime();
-        Path directory = Files.createTempDirectory("quorate-jepsen");
+        Path directory = Files.createTempDirectory("quorate-chaos");
         System.out.println("seed " + seed + ", files in " + directory);
-        Jepsen jepsen = new Jepsen(directory, seed);
+        Chaos chaos = new Chaos(directory, seed);
         if (arguments[0].startsWith(KILLS)) {
-            jepsen.runKills(Integer.parseInt(arguments[0].substring(KILLS.length())));
+            chaos.runKills(Integer.parseInt(arguments[0].substring(KILLS.length())));
         } else if (arguments[0].startsWith(ONLY_CHANGES)) {
-            jepsen.runChanges(Integer.parseInt(arguments[0].substring(ONLY_CHANGES.length())));
+            chaos.runChanges(Integer.parseInt(arguments[0].substring(ONLY_CHANGES.length())));
         } else {
-            jepsen.runFor(TimeUnit.MINUTES.toNanos(Long.parseLong(arguments[0])));
+            chaos.runFor(TimeUnit.MINUTES.toNanos(Long.parseLong(arguments[0])));
         }
-        jepsen.report();
-        System.exit(jepsen.violations == 0 ? 0 : 1);
+        chaos.report();
+        System.exit(chaos.violations == 0 ? 0 : 1);
     }
 
     private void runFor(long nanos) throws Exception {
