@@ -42,28 +42,6 @@
     </dependency>
 
     <dependency>
-      <groupId>io.quorate</groupId>
-      <artifactId>quorate-contracts</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.quorate</groupId>
-      <artifactId>quorate-test-support</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <!-- Its ZooKeeper port is compared with a ZooKeeper server. -->
-      <groupId>io.quorate</groupId>
-      <artifactId>quorate-backend-embedded</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <!-- Its classes for tests with ZooKeeper clients are tested with such clients. -->
-      <groupId>io.quorate</groupId>
-      <artifactId>quorate-testing</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.apache.curator</groupId>
       <artifactId>curator-test</artifactId>
       <scope>test</scope>
@@ -176,4 +154,40 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- With -Dmaven.test.skip, Maven does not build the modules that only the tests need. -->
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.quorate</groupId>
+          <artifactId>quorate-contracts</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.quorate</groupId>
+          <artifactId>quorate-test-support</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <!-- Its ZooKeeper port is compared with a ZooKeeper server. -->
+          <groupId>io.quorate</groupId>
+          <artifactId>quorate-backend-embedded</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <!-- Its classes for tests with ZooKeeper clients are tested with such clients. -->
+          <groupId>io.quorate</groupId>
+          <artifactId>quorate-testing</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>
