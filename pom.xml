@@ -73,7 +73,15 @@
     <maven.source.skip>${unpublished}</maven.source.skip>
     <cyclonedx.skip>${unpublished}</cyclonedx.skip>
     <lint>all</lint>
-    <test.log>warn</test.log>
+    <!-- Tests cause failures on purpose, so loggers are off; -Dtest.log=debug turns them on. A test that reads a log names its logger in the
+         simplelogger.properties of its module's test resources. -->
+    <test.log>off</test.log>
+    <test.progress>false</test.progress>
+    <!-- The output of each test class goes to target/surefire-reports. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+    <!-- The tag of the contract tests that this module's backends cannot run, and would skip. -->
+    <test.unsupported>virtual-time</test.unsupported>
+    <test.excluded>thorough,${test.unsupported}</test.excluded>
     <!-- Most tests are over before the second compiler has paid for itself; it took more than half of the processors' time. The simulation of .ci/run uses
          both, and so do tests with -Dtest.jvm=-ea -->
     <test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm>
@@ -89,6 +97,8 @@
     <curator.version>5.9.0</curator.version>
     <errorprone.version>2.42.0</errorprone.version>
     <guava.version>33.8.0-jre</guava.version>
+    <jackson2.version>2.22.4</jackson2.version>
+    <jackson3.version>3.3.0</jackson3.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -391,6 +401,9 @@
             <trimStackTrace>false</trimStackTrace>
             <argLine>${test.jvm}</argLine>
             <forkCount>2</forkCount>
+            <!-- Outside the gate, a class that passes prints no line. -->
+            <printSummary>${test.progress}</printSummary>
+            <excludedGroups>${test.excluded}</excludedGroups>
             <!-- A test that hangs is to fail with the place where it is, not to stop the build: none takes a third of these times. -->
             <forkedProcessTimeoutInSeconds>2400</forkedProcessTimeoutInSeconds>
             <properties>
@@ -399,33 +412,7 @@
               </configurationParameters>
             </properties>
             <systemPropertyVariables>
-              <!-- A test that passes prints nothing; -Dtest.log=debug shows what happens. -->
               <org.slf4j.simpleLogger.defaultLogLevel>${test.log}</org.slf4j.simpleLogger.defaultLogLevel>
-              <!-- Tests make callbacks, listeners and tasks throw on purpose. -->
-              <org.slf4j.simpleLogger.log.io.quorate.barrier>off</org.slf4j.simpleLogger.log.io.quorate.barrier>
-              <org.slf4j.simpleLogger.log.io.quorate.breaker>off</org.slf4j.simpleLogger.log.io.quorate.breaker>
-              <org.slf4j.simpleLogger.log.io.quorate.client>off</org.slf4j.simpleLogger.log.io.quorate.client>
-              <org.slf4j.simpleLogger.log.io.quorate.config>off</org.slf4j.simpleLogger.log.io.quorate.config>
-              <org.slf4j.simpleLogger.log.io.quorate.discovery>off</org.slf4j.simpleLogger.log.io.quorate.discovery>
-              <org.slf4j.simpleLogger.log.io.quorate.group>off</org.slf4j.simpleLogger.log.io.quorate.group>
-              <org.slf4j.simpleLogger.log.io.quorate.job>off</org.slf4j.simpleLogger.log.io.quorate.job>
-              <org.slf4j.simpleLogger.log.io.quorate.leader>off</org.slf4j.simpleLogger.log.io.quorate.leader>
-              <org.slf4j.simpleLogger.log.io.quorate.lease>off</org.slf4j.simpleLogger.log.io.quorate.lease>
-              <org.slf4j.simpleLogger.log.io.quorate.lock>off</org.slf4j.simpleLogger.log.io.quorate.lock>
-              <org.slf4j.simpleLogger.log.io.quorate.queue>off</org.slf4j.simpleLogger.log.io.quorate.queue>
-              <org.slf4j.simpleLogger.log.io.quorate.recipe>off</org.slf4j.simpleLogger.log.io.quorate.recipe>
-              <org.slf4j.simpleLogger.log.io.quorate.shard>off</org.slf4j.simpleLogger.log.io.quorate.shard>
-              <org.slf4j.simpleLogger.log.io.quorate.value>off</org.slf4j.simpleLogger.log.io.quorate.value>
-              <org.slf4j.simpleLogger.log.io.quorate.embedded.log>off</org.slf4j.simpleLogger.log.io.quorate.embedded.log>
-              <org.slf4j.simpleLogger.log.io.quorate.embedded.member>off</org.slf4j.simpleLogger.log.io.quorate.embedded.member>
-              <org.slf4j.simpleLogger.log.io.quorate.embedded.transport>off</org.slf4j.simpleLogger.log.io.quorate.embedded.transport>
-              <org.slf4j.simpleLogger.log.io.quorate.embedded.EnsembleMember>off</org.slf4j.simpleLogger.log.io.quorate.embedded.EnsembleMember>
-              <org.slf4j.simpleLogger.log.io.quorate.embedded.session>off</org.slf4j.simpleLogger.log.io.quorate.embedded.session>
-              <org.slf4j.simpleLogger.log.io.quorate.embedded.zookeeper>off</org.slf4j.simpleLogger.log.io.quorate.embedded.zookeeper>
-              <org.slf4j.simpleLogger.log.io.quorate.remote.SessionEventLoop>off</org.slf4j.simpleLogger.log.io.quorate.remote.SessionEventLoop>
-              <org.slf4j.simpleLogger.log.io.quorate.remote.ServedWatch>off</org.slf4j.simpleLogger.log.io.quorate.remote.ServedWatch>
-              <org.slf4j.simpleLogger.log.io.quorate.remote.ZooKeeperSession>off</org.slf4j.simpleLogger.log.io.quorate.remote.ZooKeeperSession>
-              <org.slf4j.simpleLogger.log.org.apache.zookeeper>off</org.slf4j.simpleLogger.log.org.apache.zookeeper>
             </systemPropertyVariables>
           </configuration>
         </plugin>
@@ -505,7 +492,8 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- One bill of materials for what is published, written beside the parent. -->
+        <!-- One bill of materials for what is published, written beside the parent. Its schema validator warns of keywords in
+             CycloneDX's own schema, so .mvn/jvm.config lowers that logger. -->
         <groupId>org.cyclonedx</groupId>
         <artifactId>cyclonedx-maven-plugin</artifactId>
         <inherited>false</inherited>
@@ -518,6 +506,9 @@
             </goals>
             <configuration>
               <includeTestScope>false</includeTestScope>
+              <excludeArtifactId>
+                <artifactId>quorate-bom</artifactId>
+              </excludeArtifactId>
               <skipNotDeployed>true</skipNotDeployed>
               <outputFormat>json</outputFormat>
               <verbose>false</verbose>
@@ -552,6 +543,31 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- The gate sets QUORATE_THOROUGH. Every test then runs, and with all its seeds: see the annotation Thorough. -->
+      <id>thorough</id>
+      <activation>
+        <property>
+          <name>env.QUORATE_THOROUGH</name>
+        </property>
+      </activation>
+      <properties>
+        <test.excluded />
+        <test.progress>true</test.progress>
+      </properties>
+    </profile>
+    <profile>
+      <!-- A test that -Dtest names runs whatever its tags are. -->
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <test.excluded />
+      </properties>
+    </profile>
     <profile>
       <!-- Error Prone and NullAway take four times as long as the compiler itself, so they run once for each change: the gate passes -Dchecks. -->
       <id>checks</id>

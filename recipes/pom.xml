@@ -13,11 +13,6 @@
   <name>Quorate recipes</name>
   <description>Distributed locks, leader election, live configuration and circuit breakers over one small backend interface.</description>
 
-  <properties>
-    <jackson2.version>2.22.4</jackson2.version>
-    <jackson3.version>3.3.0</jackson3.version>
-  </properties>
-
   <dependencyManagement>
     <dependencies>
       <dependency>

@@ -49,7 +49,7 @@
     <dependency>
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-      <version>3.3.0</version>
+      <version>${jackson3.version}</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -103,6 +103,24 @@
                     <exclude>META-INF/*.SF</exclude>
                     <exclude>META-INF/*.RSA</exclude>
                     <exclude>**/module-info.class</exclude>
+                    <!-- Several libraries have these, and nothing reads them. -->
+                    <exclude>META-INF/MANIFEST.MF</exclude>
+                    <exclude>META-INF/DEPENDENCIES</exclude>
+                    <exclude>META-INF/io.netty.versions.properties</exclude>
+                    <exclude>META-INF/maven/com.google.guava/**</exclude>
+                  </excludes>
+                </filter>
+                <!-- The jar of the log tool has copies of other modules' classes. One package comes from it, the others from their modules. -->
+                <filter>
+                  <artifact>io.quorate:quorate-tools</artifact>
+                  <includes>
+                    <include>io/quorate/embedded/log/**</include>
+                  </includes>
+                </filter>
+                <filter>
+                  <artifact>io.quorate:quorate-backend-embedded</artifact>
+                  <excludes>
+                    <exclude>io/quorate/embedded/log/**</exclude>
                   </excludes>
                 </filter>
               </filters>

@@ -71,6 +71,13 @@
                     <exclude>io/quorate/embedded/log/package-info.class</exclude>
                   </excludes>
                 </filter>
+                <filter>
+                  <artifact>io.quorate:quorate-recipes</artifact>
+                  <excludes>
+                    <exclude>module-info.class</exclude>
+                    <exclude>META-INF/**</exclude>
+                  </excludes>
+                </filter>
               </filters>
             </configuration>
           </execution>

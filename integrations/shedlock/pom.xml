@@ -81,6 +81,12 @@
                   <groupId>net.javacrumbs.shedlock</groupId>
                   <artifactId>shedlock-core</artifactId>
                   <version>${shedlock.oldest}</version>
+                  <exclusions>
+                    <exclusion>
+                      <groupId>org.slf4j</groupId>
+                      <artifactId>slf4j-api</artifactId>
+                    </exclusion>
+                  </exclusions>
                 </dependency>
               </additionalClasspathDependencies>
             </configuration>

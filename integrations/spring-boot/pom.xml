@@ -188,11 +188,6 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <forkCount>1</forkCount>
-          <systemPropertyVariables>
-            <spring.main.banner-mode>off</spring.main.banner-mode>
-            <!-- Some tests start applications that fail. -->
-            <org.slf4j.simpleLogger.log.org.springframework>off</org.slf4j.simpleLogger.log.org.springframework>
-          </systemPropertyVariables>
         </configuration>
         <executions>
           <execution>
@@ -256,6 +251,11 @@
                     <exclusion>
                       <groupId>org.springframework.boot</groupId>
                       <artifactId>spring-boot-starter-logging</artifactId>
+                    </exclusion>
+                    <!-- No test uses it, and its agent makes the JVM print a warning. -->
+                    <exclusion>
+                      <groupId>org.mockito</groupId>
+                      <artifactId>*</artifactId>
                     </exclusion>
                   </exclusions>
                 </additionalClasspathDependency>

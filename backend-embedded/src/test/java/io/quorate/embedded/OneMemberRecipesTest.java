@@ -11,6 +11,7 @@ import io.quorate.recipes.testing.FinishedLeaseContract;
 import io.quorate.recipes.testing.Limit;
 import io.quorate.recipes.testing.RefusalContract;
 import io.quorate.spi.testing.BackendFixture;
+import io.quorate.support.Thorough;
 import io.quorate.testing.GrowthContract;
 import io.quorate.text.testing.ForeignTextContract;
 import org.junit.jupiter.api.Nested;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The contracts of recipes that need no failover, on one member in memory. */
+@Thorough
 final class OneMemberRecipesTest {
 
     @Nested

@@ -2,6 +2,7 @@ package io.quorate.embedded;
 
 import io.quorate.spi.testing.BackendContract;
 import io.quorate.spi.testing.BackendFixture;
+import io.quorate.support.Thorough;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -15,6 +16,7 @@ final class QuorumBackendTest {
 
     /** The contract of backends on five durable members. */
     @Nested
+    @Thorough
     final class FiveDurableMembers extends BackendContract {
 
         @TempDir

@@ -10,6 +10,7 @@ import io.quorate.lock.testing.RevocationContract;
 import io.quorate.lock.testing.SemaphoreContract;
 import io.quorate.recipes.testing.FirstUseContract;
 import io.quorate.spi.testing.BackendFixture;
+import io.quorate.support.Thorough;
 import io.quorate.testing.QueueIsolationContract;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Nested;
@@ -24,6 +25,7 @@ final class ThreeMemberLeaseRecipesTest {
 
     /** The contract of locks on three durable members. */
     @Nested
+    @Thorough
     final class DurableLockSuite extends LockContract {
 
         @TempDir
@@ -40,29 +42,38 @@ final class ThreeMemberLeaseRecipesTest {
     }
 
     @Nested
+    @Thorough
     final class ReadWriteLockSuite extends ReadWriteLockContract implements OnThreeMembers {}
 
     @Nested
+    @Thorough
     final class MultiLockSuite extends MultiLockContract implements OnThreeMembers {}
 
     @Nested
+    @Thorough
     final class SemaphoreSuite extends SemaphoreContract implements OnThreeMembers {}
 
     @Nested
+    @Thorough
     final class RevocationSuite extends RevocationContract implements OnThreeMembers {}
 
     @Nested
+    @Thorough
     final class QueueIsolationSuite extends QueueIsolationContract implements OnThreeMembers {}
 
     @Nested
+    @Thorough
     final class FirstUseSuite extends FirstUseContract implements OnThreeMembers {}
 
     @Nested
+    @Thorough
     final class LeaderElectionSuite extends LeaderElectionContract implements OnThreeMembers {}
 
     @Nested
+    @Thorough
     final class LeaderLatchSuite extends LeaderLatchContract implements OnThreeMembers {}
 
     @Nested
+    @Thorough
     final class LeaderWatcherSuite extends LeaderWatcherContract implements OnThreeMembers {}
 }

@@ -12,6 +12,7 @@ import io.quorate.recipes.testing.Limit;
 import io.quorate.recipes.testing.RefusalContract;
 import io.quorate.remote.testing.ZooKeeperServers;
 import io.quorate.spi.testing.BackendFixture;
+import io.quorate.support.Thorough;
 import io.quorate.testing.GrowthContract;
 import io.quorate.text.testing.ForeignTextContract;
 import org.junit.jupiter.api.Nested;
@@ -23,25 +24,32 @@ final class SingleServerRecipesTest {
     final class LockSuite extends LockContract implements OnSingleServer {}
 
     @Nested
+    @Thorough
     final class CallbackExecutorSuite extends CallbackExecutorContract implements OnSingleServer {}
 
     @Nested
+    @Thorough
     final class CatalogSuite extends CatalogContract implements OnSingleServer {}
 
     @Nested
+    @Thorough
     final class EntryWatcherSuite extends EntryWatcherContract implements OnSingleServer {}
 
     @Nested
+    @Thorough
     final class FinishedLeaseSuite extends FinishedLeaseContract implements OnSingleServer {}
 
     @Nested
+    @Thorough
     final class ForeignTextSuite extends ForeignTextContract implements OnSingleServer {}
 
     @Nested
+    @Thorough
     final class GrowthSuite extends GrowthContract implements OnSingleServer {}
 
     /** The contract of refusals for a session that owns as many entries as the servers can delete at its end. */
     @Nested
+    @Thorough
     final class RefusalSuite extends RefusalContract {
 
         @Override
@@ -59,10 +67,12 @@ final class SingleServerRecipesTest {
     }
 
     @Nested
+    @Thorough
     final class FirstUseSuite extends FirstUseContract implements OnSingleServer {}
 
     /** The contract of refusals for a namespace that has reached its hard quota of nodes. */
     @Nested
+    @Thorough
     final class HardQuotaRefusalSuite extends RefusalContract {
 
         private final ZooKeeperServers servers = SharedServers.servers(1);

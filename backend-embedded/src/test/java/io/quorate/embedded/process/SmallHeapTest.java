@@ -3,6 +3,7 @@ package io.quorate.embedded.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.support.Thorough;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A client with a large heap writes more than fits into the heaps of the other members. */
 @Timeout(600)
+@Thorough
 class SmallHeapTest {
 
     private static final int SMALL_MEGABYTES = 128;

@@ -15,7 +15,7 @@ class EngineSimulationTest {
     @Test
     void allPropertiesHoldInRandomSchedulesOfTheWholeEngine() {
         Simulation simulation = new Simulation(Seeds.first());
-        simulation.runEngineSchedules(60);
+        simulation.runEngineSchedules(Seeds.count(60));
         assertThat(simulation.failures()).isEmpty();
     }
 

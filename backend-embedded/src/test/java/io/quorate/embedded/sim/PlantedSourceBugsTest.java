@@ -3,10 +3,12 @@ package io.quorate.embedded.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.mutation.testing.PlantedMistakes;
+import io.quorate.support.Thorough;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The tests must detect each mistake that is planted into the sources. */
+@Thorough
 class PlantedSourceBugsTest {
 
     @Test

@@ -2,6 +2,7 @@ package io.quorate.embedded.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.support.Thorough;
 import io.quorate.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Crashes a member at each of its effects in turn, in the scripts with three members. */
+@Thorough
 class ScriptSweepTest {
 
     /** Each commit sweeps every third effect. */

@@ -4,6 +4,7 @@ import io.quorate.embedded.member.RuntimeFlaw;
 import io.quorate.embedded.sim.recipes.RecipeRun;
 import io.quorate.testing.Seeds;
 import java.util.function.LongFunction;
+import java.util.stream.LongStream;
 
 /**
  * Prints digests of some schedules. N13 requires equal digests on every JDK. The gate compares the output of two of
@@ -21,7 +22,7 @@ final class TraceDigests {
     }
 
     private static void print(String kind, int seeds, LongFunction<RandomRun.Outcome> schedule) {
-        for (long seed : Seeds.stream(seeds).toArray()) {
+        for (long seed : LongStream.range(Seeds.first(), Seeds.first() + seeds).toArray()) {
             RandomRun.Outcome outcome = schedule.apply(seed);
             System.out.printf(
                     "%s %d events=%d trace=%016x%s%n",

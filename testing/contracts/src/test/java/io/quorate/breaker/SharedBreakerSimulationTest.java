@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.Quorate;
 import io.quorate.mutation.testing.MutatedClasses;
 import io.quorate.mutation.testing.PlantedMistakes;
+import io.quorate.support.Thorough;
 import io.quorate.testing.Seeds;
 import java.util.List;
 import java.util.stream.Stream;
@@ -41,6 +42,7 @@ final class SharedBreakerSimulationTest {
     /** A check that cannot fail proves nothing. */
     @ParameterizedTest
     @MethodSource("mistakes")
+    @Thorough
     void everyPlantedMistakeIsNoticed(Mistake mistake) throws Exception {
         MutatedClasses classes = MutatedClasses.with(List.of(mistake.mutation), Quorate.class);
 

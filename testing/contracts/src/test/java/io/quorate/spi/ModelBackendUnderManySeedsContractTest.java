@@ -3,6 +3,7 @@ package io.quorate.spi;
 import io.quorate.spi.testing.BackendContract;
 import io.quorate.spi.testing.BackendFixture;
 import io.quorate.spi.testing.ModelFixture;
+import io.quorate.support.Thorough;
 import io.quorate.testing.Seeds;
 import java.time.Duration;
 import java.util.stream.LongStream;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The model keeps the contract whatever the interleaving. */
 @ParameterizedClass(name = "seed {0}")
 @MethodSource("seeds")
+@Thorough
 class ModelBackendUnderManySeedsContractTest extends BackendContract {
 
     private static final Duration JITTER = Duration.ofMillis(15);

@@ -9,6 +9,7 @@ import io.quorate.spi.testing.BackendContract;
 import io.quorate.spi.testing.BackendFixture;
 import io.quorate.spi.testing.ModelBackend.Bug;
 import io.quorate.spi.testing.ModelFixture;
+import io.quorate.support.Thorough;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A check that cannot fail proves nothing: the contract suite must notice every bug that is planted in the model. */
+@Thorough
 class PlantedBugsTest {
 
     static List<Bug> bugs() {

@@ -7,11 +7,13 @@ import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.mutation.testing.MutatedClasses;
 import io.quorate.mutation.testing.Mutation;
 import io.quorate.mutation.testing.PlantedMistakes;
+import io.quorate.support.Thorough;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** The tests in virtual time must detect each planted mistake about the life of a session. */
+@Thorough
 class PlantedSourceBugsTest {
 
     /** Mistakes in the engine. */
