@@ -105,6 +105,7 @@ final class GuideTest {
         // tests with ZooKeeper clients.
         for (String folder : List.of(
                 "samples/basics/src/main/java",
+                "samples/basics/src/test/java/io/quorate/samples/custom",
                 "integrations",
                 "samples/shop/src/main/java",
                 "backend-remote/src/test/java/io/quorate/remote/port")) {

@@ -7,6 +7,8 @@ import io.quorate.samples.barrier.LoadTest;
 import io.quorate.samples.breaker.ReconfiguredBreaker;
 import io.quorate.samples.breaker.SharedBreaker;
 import io.quorate.samples.config.LiveConfiguration;
+import io.quorate.samples.custom.PageViews;
+import io.quorate.samples.custom.PrintJobs;
 import io.quorate.samples.discovery.BalancedCalls;
 import io.quorate.samples.group.FirstGroup;
 import io.quorate.samples.group.SharedWork;
@@ -88,6 +90,20 @@ final class SamplesTest {
     void guardedWritePacksTheOrder(String uri) throws Exception {
         assertThat(Output.of(() -> GuardedWrite.main(new String[] {uri})))
                 .anyMatch(line -> line.matches("Packed order 42 under token \\d+"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("backends")
+    void urgentPrintJobOvertakesTheOthers(String uri) throws Exception {
+        assertThat(Output.of(() -> PrintJobs.main(new String[] {uri})))
+                .map(line -> line.replaceAll("Printed the (.*) under token \\d+", "$1"))
+                .containsExactly("test page", "invoice", "newsletter", "manual");
+    }
+
+    @ParameterizedTest
+    @MethodSource("backends")
+    void pageViewsOfTwoServersAddUp(String uri) throws Exception {
+        assertThat(Output.of(() -> PageViews.main(new String[] {uri}))).endsWith("The page has 1000 new views");
     }
 
     /** Runs a process of its own, which deletes its files when it ends. */

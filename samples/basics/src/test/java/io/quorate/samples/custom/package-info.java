@@ -1,0 +1,4 @@
+@NullMarked
+package io.quorate.samples.custom;
+
+import org.jspecify.annotations.NullMarked;
