@@ -2,7 +2,7 @@ package io.quorate.embedded.sim;
 
 import io.quorate.Quorate;
 import io.quorate.embedded.EmbeddedEnsemble;
-import io.quorate.mutation.testing.FailedTests;
+import io.quorate.mutation.testing.FirstFailure;
 import io.quorate.mutation.testing.MutatedClasses;
 import io.quorate.mutation.testing.Mutation;
 import java.io.IOException;
@@ -385,8 +385,6 @@ enum SourceBug {
     @Nullable
     String noticedBy() throws IOException, ClassNotFoundException {
         MutatedClasses classes = MutatedClasses.with(mutations, Quorate.class, EmbeddedEnsemble.class);
-        return FailedTests.firstOf(classes.loadClass(check.test)).all().stream()
-                .findFirst()
-                .orElse(null);
+        return FirstFailure.in(classes.loadClass(check.test));
     }
 }

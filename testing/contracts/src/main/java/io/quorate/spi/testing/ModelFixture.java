@@ -3,7 +3,6 @@ package io.quorate.spi.testing;
 import io.quorate.Key;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Session;
-import io.quorate.spi.testing.ModelBackend.Bug;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -28,25 +27,8 @@ public final class ModelFixture implements BackendFixture {
 
     /** Creates a service that keeps its contract, in a world of its own. */
     public ModelFixture(long seed, Duration jitter) {
-        this(new VirtualTime(seed, jitter));
-    }
-
-    private ModelFixture(VirtualTime time) {
-        this(time, new ModelService(time));
-    }
-
-    /** Creates a service that is wrong in one way, to see a test notice. */
-    public ModelFixture(long seed, Duration jitter, Bug bug) {
-        this(new VirtualTime(seed, jitter), bug);
-    }
-
-    private ModelFixture(VirtualTime time, Bug bug) {
-        this(time, new ModelService(time, bug));
-    }
-
-    private ModelFixture(VirtualTime time, ModelService service) {
-        this.time = time;
-        this.service = service;
+        this.time = new VirtualTime(seed, jitter);
+        this.service = new ModelService(time);
         this.backend = service.newBackend();
     }
 

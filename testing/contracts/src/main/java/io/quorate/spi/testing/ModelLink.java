@@ -3,7 +3,6 @@ package io.quorate.spi.testing;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.SessionId;
-import io.quorate.spi.testing.ModelBackend.Bug;
 import io.quorate.spi.testing.ModelService.SessionRecord;
 import io.quorate.spi.testing.ModelService.Welcome;
 import java.time.Duration;
@@ -122,11 +121,7 @@ final class ModelLink {
     void fromService(ModelConnection over, Runnable message) {
         over.toClient(() -> {
             lastHeardNanos = time.nowNanos();
-            if (service.has(Bug.EVENT_LOOP_IS_BYPASSED) && id != null && !ended) {
-                message.run();
-            } else {
-                onEventLoop(message);
-            }
+            onEventLoop(message);
         });
     }
 
@@ -179,17 +174,15 @@ final class ModelLink {
 
     /** Counts what was sent at an instant, and has been confirmed, as a renewal. */
     void renewed(long sentNanos) {
-        if (!service.has(Bug.PROOF_IS_NOT_RENEWED)) {
-            prove(sentNanos);
-        }
+        prove(sentNanos);
     }
 
     private void prove(long sentNanos) {
-        long base = service.has(Bug.PROOF_COUNTS_FROM_THE_REPLY) ? time.nowNanos() : sentNanos;
+
         long length = timeout.toNanos();
         long margin = Math.max(MIN_MARGIN.toNanos(), length / 50);
-        long until = base + length - length / 500 - margin;
-        provenUntilNanos = Math.max(provenUntilNanos, service.has(Bug.PROOF_HAS_NO_MARGIN) ? base + length : until);
+        long until = sentNanos + length - length / 500 - margin;
+        provenUntilNanos = Math.max(provenUntilNanos, until);
     }
 
     // ---------------------------------------------------------------- coming back

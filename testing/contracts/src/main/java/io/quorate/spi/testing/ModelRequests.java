@@ -15,7 +15,6 @@ import io.quorate.spi.Read;
 import io.quorate.spi.Snapshot;
 import io.quorate.spi.Ticket;
 import io.quorate.spi.TicketName;
-import io.quorate.spi.testing.ModelBackend.Bug;
 import io.quorate.spi.testing.ModelService.SessionRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -46,11 +45,7 @@ final class ModelRequests {
         Key absolute = namespace.absolute(parent);
         List<Entry> children = state.children(absolute).stream()
                 .map(namespace::relative)
-                .sorted(
-                        service.has(Bug.LISTING_IS_ORDERED_BY_KEY)
-                                ? Comparator.comparing(Entry::key)
-                                : Comparator.comparingLong(Entry::createRevision)
-                                        .thenComparing(Entry::key))
+                .sorted(Comparator.comparingLong(Entry::createRevision).thenComparing(Entry::key))
                 .toList();
         return new Listing(
                 parent,
@@ -63,9 +58,7 @@ final class ModelRequests {
         ModelState state = readable(Read.LATEST);
         Key absolute = namespace.absolute(prefix);
         List<Entry> entries = state.entries().values().stream()
-                .filter(entry -> entry.key().startsWith(absolute)
-                        || (service.has(Bug.PREFIX_IS_COMPARED_BY_CHARACTERS)
-                                && entry.key().toString().startsWith(absolute.toString())))
+                .filter(entry -> entry.key().startsWith(absolute))
                 .map(namespace::relative)
                 .filter(entry -> !entry.key().isRoot())
                 .toList();
@@ -73,12 +66,7 @@ final class ModelRequests {
     }
 
     private ModelState readable(Read mode) {
-        boolean anyWillDo = switch (mode) {
-            case ANY -> true;
-            case SYNCED -> service.has(Bug.SYNCED_READ_IS_STALE);
-            case LATEST -> service.has(Bug.LATEST_READ_IS_STALE);
-        };
-        ModelState state = anyWillDo ? service.staleState(session) : service.state();
+        ModelState state = mode == Read.ANY ? service.staleState(session) : service.state();
         session.seenRevision = Math.max(session.seenRevision, state.revision());
         return state;
     }
@@ -88,15 +76,8 @@ final class ModelRequests {
         checkGuards(state, commit.guards());
         long revision = service.nextRevision();
         ModelState.Draft draft = state.draft();
-        try {
-            for (int i = 0; i < commit.ops().size(); i++) {
-                apply(draft, commit.ops().get(i), i, revision);
-            }
-        } catch (RuntimeException e) {
-            if (service.has(Bug.FAILED_COMMIT_IS_HALF_APPLIED)) {
-                publish(draft.finish(revision));
-            }
-            throw e;
+        for (int i = 0; i < commit.ops().size(); i++) {
+            apply(draft, commit.ops().get(i), i, revision);
         }
         publish(draft.finish(revision));
         return new CommitResult(revision);
@@ -106,23 +87,16 @@ final class ModelRequests {
         for (int i = 0; i < guards.size(); i++) {
             Guard guard = guards.get(i);
             if (!holds(state.entry(namespace.absolute(guard.key())), guard)) {
-                throw CommitFailedException.guardFailed(service.has(Bug.WRONG_INDEX) ? 0 : i, guard);
+                throw CommitFailedException.guardFailed(i, guard);
             }
         }
     }
 
-    private boolean holds(@Nullable Entry entry, Guard guard) {
+    private static boolean holds(@Nullable Entry entry, Guard guard) {
         if (guard instanceof Guard.Unchanged unchanged) {
-            return service.has(Bug.UNCHANGED_GUARD_IGNORED)
-                    || (entry != null && entry.modRevision() == unchanged.modRevision())
-                    || (service.has(Bug.UNCHANGED_GUARD_COMPARES_VALUES)
-                            && entry != null
-                            && service.hadValue(entry.key(), unchanged.modRevision(), entry.value()));
+            return entry != null && entry.modRevision() == unchanged.modRevision();
         }
-        if (guard instanceof Guard.HeldBy) {
-            return service.has(Bug.TICKET_GUARD_IGNORED) || entry != null;
-        }
-        return service.has(Bug.EXISTS_GUARD_IGNORED) || entry != null;
+        return entry != null;
     }
 
     private void apply(ModelState.Draft draft, Op op, int index, long revision) {
@@ -164,8 +138,7 @@ final class ModelRequests {
     }
 
     private Entry entry(Key key, @Nullable Bytes value, long revision, @Nullable SessionId owner) {
-        Bytes stored = value == null && service.has(Bug.NO_VALUE_BECOMES_EMPTY) ? Bytes.EMPTY : value;
-        return new Entry(key, stored, revision, revision, owner, service.now());
+        return new Entry(key, value, revision, revision, owner, service.now());
     }
 
     private void update(ModelState.Draft draft, Op.Update update, int index, long revision) {
@@ -175,15 +148,15 @@ final class ModelRequests {
                 new Entry(
                         entry.key(),
                         update.value(),
-                        service.has(Bug.UPDATE_MOVES_THE_CREATE_REVISION) ? revision : entry.createRevision(),
+                        entry.createRevision(),
                         revision,
-                        service.has(Bug.UPDATE_FORGETS_THE_OWNER) ? null : entry.owner(),
+                        entry.owner(),
                         entry.createdAt()));
     }
 
     private void delete(ModelState.Draft draft, Op.Delete delete, int index) {
         Entry entry = expected(draft, delete.key(), delete.expectedRevision(), index);
-        if (draft.hasChildren(entry.key()) && !service.has(Bug.PARENT_IS_DELETED_BEFORE_ITS_CHILDREN)) {
+        if (draft.hasChildren(entry.key())) {
             throw CommitFailedException.hasChildren(index, delete.key());
         }
         draft.remove(entry.key());
@@ -191,19 +164,13 @@ final class ModelRequests {
 
     private Entry expected(ModelState.Draft draft, Key key, long expectedRevision, int index) {
         Entry entry = draft.entries.get(namespace.absolute(key));
-        if (entry == null || isHidden(entry)) {
+        if (entry == null) {
             throw CommitFailedException.noSuchKey(index, key);
         }
         if (expectedRevision != Op.ANY_REVISION && expectedRevision != entry.modRevision()) {
             throw CommitFailedException.unexpectedRevision(index, key, expectedRevision);
         }
         return entry;
-    }
-
-    private boolean isHidden(Entry entry) {
-        return service.has(Bug.OWNED_ENTRY_IS_HIDDEN_FROM_OTHERS)
-                && entry.isSessionOwned()
-                && !session.id.equals(entry.owner());
     }
 
     /** Takes a ticket in each queue, with one revision for all. */
@@ -213,15 +180,8 @@ final class ModelRequests {
         List<Ticket> tickets = new ArrayList<>();
         for (int i = 0; i < queues.size(); i++) {
             tickets.add(enqueue(draft, revision, queues.get(i), label, ids.get(i), value));
-            if (service.has(Bug.TICKETS_ARE_TAKEN_ONE_BY_ONE)) {
-                publish(draft.finish(revision));
-                revision = service.nextRevision();
-                draft = service.state().draft();
-            }
         }
-        if (!service.has(Bug.TICKETS_ARE_TAKEN_ONE_BY_ONE)) {
-            publish(draft.finish(revision));
-        }
+        publish(draft.finish(revision));
         return tickets;
     }
 
@@ -229,24 +189,15 @@ final class ModelRequests {
             ModelState.Draft draft, long revision, Key queue, String label, String id, @Nullable Bytes value) {
         Key absolute = namespace.absolute(queue);
         int sequence = draft.sequences.getOrDefault(absolute, firstSequence());
-        String trueId = service.has(Bug.TICKET_NAME_IS_USED_AGAIN) ? String.format("%032x", sequence) : id;
-        TicketName name = new TicketName(label, trueId, sequence);
+        TicketName name = new TicketName(label, id, sequence);
         Key key = absolute.child(name.toString());
         createParents(draft, key, queue, 0, revision, true);
         draft.sequences.put(absolute, sequence + 1);
-        Bytes stored = service.has(Bug.TICKET_LOSES_ITS_VALUE) ? null : value;
-        draft.entries.put(key, entry(key, stored, revision, session.id));
+        draft.entries.put(key, entry(key, value, revision, session.id));
         List<QueueEntry> ahead = service.state().tickets(absolute).stream()
                 .map(place -> new QueueEntry(namespace.relative(place.key()), place.name()))
                 .toList();
-        return new Ticket(
-                queue,
-                new QueueEntry(namespace.relative(key), name),
-                service.has(Bug.TICKET_REVISION_STARTS_ANEW) ? sequence + 1 : revision,
-                session.id,
-                service.has(Bug.ONLY_THE_PREDECESSOR_IS_AHEAD) && ahead.size() > 1
-                        ? ahead.subList(ahead.size() - 1, ahead.size())
-                        : ahead);
+        return new Ticket(queue, new QueueEntry(namespace.relative(key), name), revision, session.id, ahead);
     }
 
     /** In a world that explores, a queue may begin just below the point where its numbers become negative. */
@@ -258,12 +209,7 @@ final class ModelRequests {
     Void dequeue(Ticket ticket) {
         Key key = namespace.absolute(ticket.key());
         ModelState.Draft draft = service.state().draft();
-        if (service.has(Bug.DEQUEUE_REMOVES_THE_FIRST)) {
-            service.state().tickets(namespace.absolute(ticket.queue())).stream()
-                    .findFirst()
-                    .ifPresent(place -> draft.remove(place.key()));
-            publish(draft.finish(service.nextRevision()));
-        } else if (draft.entries.containsKey(key)) {
+        if (draft.entries.containsKey(key)) {
             draft.remove(key);
             publish(draft.finish(service.nextRevision()));
         }

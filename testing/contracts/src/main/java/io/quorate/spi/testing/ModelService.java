@@ -2,7 +2,6 @@ package io.quorate.spi.testing;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.Bytes;
 import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.QuorateException;
@@ -11,22 +10,18 @@ import io.quorate.Subscription;
 import io.quorate.spi.OpenSession;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
-import io.quorate.spi.testing.ModelBackend.Bug;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -105,7 +100,7 @@ public final class ModelService {
     }
 
     private final VirtualTime time;
-    private final Set<Bug> bugs = EnumSet.noneOf(Bug.class);
+
     private final Deque<ModelState> history = new ArrayDeque<>(List.of(ModelState.EMPTY));
     private final Map<Place, Long> lastChanges = new HashMap<>();
     private final Map<SessionId, SessionRecord> sessions = new LinkedHashMap<>();
@@ -116,12 +111,6 @@ public final class ModelService {
     /** Creates a service without data that runs from the start. */
     public ModelService(VirtualTime time) {
         this.time = time;
-    }
-
-    /** Creates a service that is wrong in one way, to see a test notice. */
-    public ModelService(VirtualTime time, Bug bug) {
-        this(time);
-        bugs.add(bug);
     }
 
     /** Makes a client with connections of its own. */
@@ -141,9 +130,7 @@ public final class ModelService {
         time.note("service stops");
         running = false;
         incarnation++;
-        if (has(Bug.RESTART_LOSES_THE_LAST_COMMIT) && history.size() > 1) {
-            history.removeLast();
-        }
+
         sessions.values().forEach(ModelService::disconnect);
     }
 
@@ -215,11 +202,7 @@ public final class ModelService {
         List.copyOf(draft.entries.keySet()).stream()
                 .filter(existing -> existing.startsWith(key))
                 .forEach(draft::remove);
-        if (has(Bug.FOREIGN_DELETION_IS_NOT_TOLD)) {
-            history.add(draft.finish(nextRevision()));
-        } else {
-            publish(draft.finish(nextRevision()));
-        }
+        publish(draft.finish(nextRevision()));
     }
 
     /** Returns the keys that exist at this moment. */
@@ -246,10 +229,6 @@ public final class ModelService {
                 .mapToInt(session -> session.watches.size())
                 .sum();
         return new ServiceState(sessions.size(), owned, watches);
-    }
-
-    boolean has(Bug bug) {
-        return bugs.contains(bug);
     }
 
     boolean isRunning() {
@@ -291,17 +270,9 @@ public final class ModelService {
     /** One of the last states, but none older than what the session has seen. */
     ModelState staleState(SessionRecord session) {
         List<ModelState> eligible = history.stream()
-                .filter(state -> has(Bug.ANY_READ_GOES_BACK) || state.revision() >= session.seenRevision)
+                .filter(state -> state.revision() >= session.seenRevision)
                 .toList();
         return eligible.get(time.random().nextInt(eligible.size()));
-    }
-
-    /** Whether one of the last states shows this value at this revision; what a planted bug relies on. */
-    boolean hadValue(Key key, long modRevision, @Nullable Bytes value) {
-        return history.stream()
-                .map(state -> state.entry(key))
-                .anyMatch(entry ->
-                        entry != null && entry.modRevision() == modRevision && Objects.equals(entry.value(), value));
     }
 
     SessionRecord openSession(ModelConnection connection, Duration timeout, Consumer<ModelConnection> onExpired) {
@@ -318,7 +289,7 @@ public final class ModelService {
 
     /** Takes a client back that has lost its connection. */
     Welcome attach(ModelConnection connection, SessionId id, long seenRevision, Consumer<ModelConnection> onExpired) {
-        if (seenRevision > state().revision() && !has(Bug.STALE_SERVICE_ACCEPTED)) {
+        if (seenRevision > state().revision()) {
             return Welcome.STALE;
         }
         SessionRecord session = sessions.get(id);
@@ -337,10 +308,7 @@ public final class ModelService {
     @Nullable
     SessionRecord heard(ModelConnection connection, SessionId id) {
         SessionRecord session = sessions.get(id);
-        if (session == null && has(Bug.EXPIRED_SESSION_STILL_WRITES)) {
-            session = new SessionRecord(id, Duration.ZERO);
-            session.connection = connection;
-        }
+
         if (!running || session == null || session.connection != connection) {
             return null;
         }
@@ -383,7 +351,7 @@ public final class ModelService {
 
     @SuppressWarnings("unchecked") // The number identifies the request, and with it the type of its result.
     private <T extends @Nullable Object> @Nullable Outcome<T> remembered(SessionRecord session, long number) {
-        return has(Bug.RETRY_IS_APPLIED_AGAIN) ? null : (Outcome<T>) session.outcomes.get(number);
+        return (Outcome<T>) session.outcomes.get(number);
     }
 
     private <T extends @Nullable Object> Outcome<T> execute(SessionRecord session, Request<T> request) {
@@ -438,27 +406,18 @@ public final class ModelService {
                 continue;
             }
             session.seenRevision = Math.max(session.seenRevision, next.revision());
-            if (has(Bug.BATCH_IS_SPLIT) && changes.size() > 1) {
-                watch.sink().difference(changes.subList(0, 1), next.revision() - 1);
-                watch.sink().difference(changes.subList(1, changes.size()), next.revision());
-            } else {
-                watch.sink().difference(changes, next.revision());
-            }
+            watch.sink().difference(changes, next.revision());
         }
     }
 
     void register(SessionRecord session, long watch, Key key, Watch.Scope scope, WatchSink sink) {
         session.watches.put(watch, new Registration(key, scope, sink));
         session.seenRevision = Math.max(session.seenRevision, state().revision());
-        sink.whole(
-                has(Bug.FIRST_BATCH_IS_EMPTY) ? new TreeMap<>() : state().view(key, scope),
-                lastChanges.getOrDefault(new Place(key, scope), 0L));
+        sink.whole(state().view(key, scope), lastChanges.getOrDefault(new Place(key, scope), 0L));
     }
 
     void unregister(SessionRecord session, long watch) {
-        if (!has(Bug.CLOSED_WATCH_STAYS_REGISTERED)) {
-            session.watches.remove(watch);
-        }
+        session.watches.remove(watch);
     }
 
     /** Ends a session and removes all it owns, in one commit. */
@@ -466,17 +425,12 @@ public final class ModelService {
         sessions.remove(session.id);
         session.watches.clear();
         List<Key> owned = state().ownedBy(session.id);
-        if (owned.isEmpty() || has(Bug.END_OF_SESSION_LEAVES_ENTRIES)) {
+        if (owned.isEmpty()) {
             return;
         }
-        List<List<Key>> commits = has(Bug.EXPIRY_IN_SEVERAL_COMMITS)
-                ? owned.stream().map(List::of).toList()
-                : List.of(owned);
-        for (List<Key> keys : commits) {
-            ModelState.Draft draft = state().draft();
-            keys.forEach(draft::remove);
-            publish(draft.finish(nextRevision()));
-        }
+        ModelState.Draft draft = state().draft();
+        owned.forEach(draft::remove);
+        publish(draft.finish(nextRevision()));
     }
 
     /** Does nothing to a session that has ended; its client may not know that yet. */
@@ -500,9 +454,7 @@ public final class ModelService {
     void onBroken(ModelConnection connection) {
         for (SessionRecord session : sessions.values()) {
             if (session.connection == connection) {
-                if (has(Bug.SESSION_ENDS_WITH_CONNECTION)) {
-                    time.after(Duration.ZERO, () -> expire(session.id));
-                }
+
                 disconnect(session);
             }
         }
@@ -524,7 +476,7 @@ public final class ModelService {
     }
 
     private void reapLaterIfEmpty(Key queue) {
-        if (isEmptyContainer(queue) && !has(Bug.EMPTY_QUEUE_STAYS)) {
+        if (isEmptyContainer(queue)) {
             long delay = time.random().nextLong(MAX_REAPING_DELAY.toNanos());
             time.after(Duration.ofNanos(delay), () -> reap(queue));
         }

@@ -30,10 +30,8 @@ import io.quorate.spi.TicketName;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
 import io.quorate.spi.WatchListener;
-import io.quorate.spi.testing.ModelBackend.Bug;
 import io.quorate.spi.testing.ModelService.Outcome;
 import io.quorate.spi.testing.ModelService.SessionRecord;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -152,9 +150,7 @@ final class ModelSession implements Session, ModelLink.Owner {
         @Override
         public void close() {
             checkThread();
-            if (!service.has(Bug.CLOSED_STATE_LISTENER_IS_TOLD)) {
-                stateListeners.remove(this);
-            }
+            stateListeners.remove(this);
         }
     }
 
@@ -187,9 +183,7 @@ final class ModelSession implements Session, ModelLink.Owner {
 
     @Override
     public CompletableFuture<CommitResult> commit(Commit commit) {
-        if (!service.has(Bug.LIMITS_ARE_NOT_CHECKED)) {
-            capabilities().check(commit);
-        }
+        capabilities().check(commit);
         for (Guard guard : commit.guards()) {
             namespace.absolute(guard.key());
         }
@@ -224,12 +218,7 @@ final class ModelSession implements Session, ModelLink.Owner {
                 "enqueue " + queues + " " + label,
                 Kind.ENQUEUE,
                 requests -> requests.enqueue(queues, label, ids, value));
-        enqueue.onUnwanted = tickets -> {
-            boolean isCleanedUp = enqueue.future.isCancelled() || !service.has(Bug.ONLY_CANCEL_CLEANS_UP);
-            if (isCleanedUp && !service.has(Bug.CANCEL_LEAVES_TICKET)) {
-                tickets.forEach(this::removeUnwanted);
-            }
-        };
+        enqueue.onUnwanted = tickets -> tickets.forEach(this::removeUnwanted);
         return enqueue;
     }
 
@@ -315,11 +304,7 @@ final class ModelSession implements Session, ModelLink.Owner {
 
         /** Whether nobody waits for it and it is enough not to send it. */
         boolean canBeDropped() {
-            return future.isDone()
-                    && !service.has(Bug.CANCELLED_COMMIT_IS_SENT)
-                    && !wasSent()
-                    && kind != Kind.DEQUEUE
-                    && kind != Kind.CLOSE;
+            return future.isDone() && !wasSent() && kind != Kind.DEQUEUE && kind != Kind.CLOSE;
         }
 
         void onReply(Outcome<T> outcome) {
@@ -351,14 +336,12 @@ final class ModelSession implements Session, ModelLink.Owner {
             if (sentOver == over) {
                 return;
             }
-            boolean again = wasSent();
+
             sentOver = over;
             if (isWrite() && losesNextRequest) {
                 losesNextRequest = false;
                 note("loses the request #" + number);
                 link.breakUp();
-            } else if (again && kind == Kind.COMMIT && service.has(Bug.LOST_REQUEST_IS_REPORTED_AS_DONE)) {
-                reportAsDone();
             } else {
                 request(over, time.nowNanos());
             }
@@ -367,7 +350,7 @@ final class ModelSession implements Session, ModelLink.Owner {
         private void request(ModelConnection over, long sentNanos) {
             long settledBelow = requireNonNull(Collections.min(pending.keySet()));
             Consumer<Outcome<T>> reply = outcome -> link.fromService(over, () -> {
-                if (isRenewal && outcome.failure() == null && !service.has(Bug.OPERATIONS_PROVE_NOTHING)) {
+                if (isRenewal && outcome.failure() == null) {
                     link.renewed(sentNanos);
                 }
                 onReply(outcome);
@@ -375,11 +358,6 @@ final class ModelSession implements Session, ModelLink.Owner {
             link.send(
                     over,
                     record -> service.receive(record, number, settledBelow, what, isWrite(), this::execute, reply));
-        }
-
-        @SuppressWarnings("unchecked") // The result of a commit, which this is.
-        private void reportAsDone() {
-            onReply(new Outcome<>((T) new CommitResult(link.seenRevision()), null, 0));
         }
 
         private T execute(ModelService at, SessionRecord record) {
@@ -390,9 +368,7 @@ final class ModelSession implements Session, ModelLink.Owner {
     private <T extends @Nullable Object> CompletableFuture<T> submit(Pending<T> operation) {
         checkThread();
         if (isOver()) {
-            return service.has(Bug.OPERATION_AFTER_THE_END_HANGS)
-                    ? new CompletableFuture<>()
-                    : CompletableFuture.failedFuture(over());
+            return CompletableFuture.failedFuture(over());
         }
         addPending(operation);
         return operation.future;
@@ -400,12 +376,7 @@ final class ModelSession implements Session, ModelLink.Owner {
 
     private void addPending(Pending<?> operation) {
         pending.put(operation.number, operation);
-        if (service.has(Bug.OPERATIONS_OVERTAKE_EACH_OTHER)) {
-            Duration detour = Duration.ofNanos(time.random().nextLong(1_000_000));
-            time.after(detour, () -> link.onEventLoop(() -> send(operation)));
-        } else {
-            eventLoop.execute(() -> send(operation));
-        }
+        eventLoop.execute(() -> send(operation));
     }
 
     private void send(Pending<?> operation) {
@@ -439,18 +410,14 @@ final class ModelSession implements Session, ModelLink.Owner {
             @Override
             public void difference(List<WatchBatch.Change> changes, long revision) {
                 Runnable arrival = () -> ifOpen(watch, () -> watch.onDifference(changes, revision), revision);
-                if (service.has(Bug.REPLY_OVERTAKES_BATCH)) {
-                    time.after(service.maxLatency().multipliedBy(10), () -> link.onEventLoop(arrival));
-                } else {
-                    link.fromService(over, arrival);
-                }
+                link.fromService(over, arrival);
             }
         };
     }
 
     private void ifOpen(ModelWatch watch, Runnable delivery, long revision) {
         link.seen(revision);
-        if (!watch.isClosed() || service.has(Bug.CLOSED_WATCH_STILL_DELIVERS)) {
+        if (!watch.isClosed()) {
             delivery.run();
         }
     }
@@ -471,25 +438,17 @@ final class ModelSession implements Session, ModelLink.Owner {
         state = SessionState.CONNECTED;
         ModelConnection over = requireNonNull(link.attached());
         // The watches first: no reply may overtake the batch that closes a watch's gap.
-        if (!service.has(Bug.WATCH_ENDS_WITH_CONNECTION)) {
-            List.copyOf(watches.values()).forEach(watch -> register(watch, over));
-        }
-        List<Pending<?>> again = new ArrayList<>(pending.values());
-        if (service.has(Bug.RETRIES_ARE_REVERSED)) {
-            Collections.reverse(again);
-        }
-        again.forEach(this::send);
-        tellState();
+        List.copyOf(watches.values()).forEach(watch -> register(watch, over));
+        List.copyOf(pending.values()).forEach(this::send);
+        notifyStateListeners();
     }
 
     @Override
     public void onDetached() {
         note("is suspended");
-        if (service.has(Bug.STATE_IS_TOLD_TOO_EARLY)) {
-            tellState();
-        }
+
         state = SessionState.SUSPENDED;
-        tellState();
+        notifyStateListeners();
     }
 
     /** Nothing is served by a service that is older than what was seen: what waits for it fails. */
@@ -510,7 +469,7 @@ final class ModelSession implements Session, ModelLink.Owner {
         }
     }
 
-    private void tellState() {
+    private void notifyStateListeners() {
         SessionState now = state;
         for (StateListener registered : List.copyOf(stateListeners)) {
             if (stateListeners.contains(registered)) {
@@ -536,11 +495,6 @@ final class ModelSession implements Session, ModelLink.Owner {
                     close.future.whenComplete((result, failure) -> end(SessionState.CLOSED));
             addPending(close);
             eventLoop.schedule(() -> end(SessionState.CLOSED), ModelBackend.CONNECTION_TIMEOUT);
-            if (service.has(Bug.CLOSE_OVERTAKES_OPERATIONS)) {
-                eventLoop.execute(() -> end(SessionState.CLOSED));
-            }
-        } else if (service.has(Bug.SECOND_CLOSE_HANGS)) {
-            return new CompletableFuture<>();
         }
         return end.copy();
     }
@@ -573,11 +527,9 @@ final class ModelSession implements Session, ModelLink.Owner {
             watch.end(over());
         }
         watches.clear();
-        tellState();
+        notifyStateListeners();
         eventLoop.execute(() -> {
-            if (!service.has(Bug.EVENT_LOOP_OUTLIVES_SESSION)) {
-                eventLoop.shutdown();
-            }
+            eventLoop.shutdown();
             backend.ended(this);
             end.complete(null);
         });
@@ -585,7 +537,7 @@ final class ModelSession implements Session, ModelLink.Owner {
 
     private QuorateException causeAtTheEnd(Pending<?> operation) {
         boolean isUnknown = operation.kind == Kind.COMMIT && operation.wasSent();
-        return isUnknown && !service.has(Bug.UNKNOWN_IS_REPORTED_AS_GONE) ? unknown(operation) : over();
+        return isUnknown ? unknown(operation) : over();
     }
 
     private QuorateException unknown(Pending<?> operation) {

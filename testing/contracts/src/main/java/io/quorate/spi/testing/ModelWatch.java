@@ -1,18 +1,15 @@
 package io.quorate.spi.testing;
 
-import io.quorate.Bytes;
 import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.QuorateException;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
 import io.quorate.spi.WatchListener;
-import io.quorate.spi.testing.ModelBackend.Bug;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +27,6 @@ final class ModelWatch implements Watch {
     private long revision = -1;
     private @Nullable ModelConnection sentOver;
     private boolean closed;
-    private boolean dropped;
 
     ModelWatch(
             ModelSession session,
@@ -87,35 +83,10 @@ final class ModelWatch implements Watch {
     void onWhole(NavigableMap<Key, Entry> whole, long newRevision) {
         NavigableMap<Key, Entry> relative = relative(whole);
         boolean initial = revision < 0;
-        if (initial && relative.isEmpty() && service.has(Bug.EMPTY_FIRST_BATCH_IS_LEFT_OUT)) {
-            revision = newRevision;
-            return;
-        }
-        if (!initial && service.has(Bug.NEEDLESS_GAP_IS_NOT_TOLD) && newRevision == revision) {
-            return;
-        }
-        List<WatchBatch.Change> changes = new ArrayList<>(ModelState.changes(view, relative, scope));
-        if (!initial) {
-            plantedOmissions(changes);
-        }
+        List<WatchBatch.Change> changes = ModelState.changes(view, relative, scope);
         view.clear();
         view.putAll(relative);
         deliver(new WatchBatch(newRevision, initial, !initial, changes));
-    }
-
-    private void plantedOmissions(List<WatchBatch.Change> changes) {
-        if (service.has(Bug.GAP_COMPARES_VALUES)) {
-            changes.removeIf(change -> change instanceof WatchBatch.Change.Put put
-                    && Objects.equals(value(view.get(put.key())), put.entry().value()));
-        }
-        if (service.has(Bug.GAP_FORGETS_REMOVALS)) {
-            changes.removeIf(
-                    change -> change instanceof WatchBatch.Change.Removed || change instanceof WatchBatch.Change.Left);
-        }
-    }
-
-    private static @Nullable Bytes value(@Nullable Entry entry) {
-        return entry == null ? null : entry.value();
     }
 
     /** Handles the changes of one commit. */
@@ -151,14 +122,11 @@ final class ModelWatch implements Watch {
     private void deliver(WatchBatch batch) {
         revision = batch.revision();
         session.note(() -> scope + " " + key + " gets " + batch);
-        if (dropped) {
-            return;
-        }
+
         try {
             listener.onBatch(batch);
         } catch (Throwable e) {
             session.note("the listener of " + scope + " " + key + " threw " + e);
-            dropped = service.has(Bug.THROWING_LISTENER_IS_DROPPED);
         }
     }
 

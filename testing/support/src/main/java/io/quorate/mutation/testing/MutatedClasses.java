@@ -53,7 +53,8 @@ public final class MutatedClasses extends ClassLoader {
         Mutation.sources(mutations).forEach((file, code) -> sources.add(new Source(file, code)));
         JavaCompiler compiler = requireNonNull(ToolProvider.getSystemJavaCompiler());
         try (Output output = new Output(compiler.getStandardFileManager(null, null, StandardCharsets.UTF_8))) {
-            List<String> options = List.of("-proc:none", "-nowarn", "-classpath", classPath(needed));
+            List<String> options =
+                    List.of("-proc:none", "-nowarn", "-XDsuppressNotes", "-classpath", classPath(needed));
             boolean compiles =
                     compiler.getTask(null, output, null, options, null, sources).call();
             assertThat(compiles).as("%s compiles", mutations).isTrue();
