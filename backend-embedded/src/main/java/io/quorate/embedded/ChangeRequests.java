@@ -58,7 +58,7 @@ final class ChangeRequests {
         /** The number of ticks until the leader is asked again. */
         int ticks;
 
-        /** Runs what depends on the request, because that may block. */
+        /** Runs the request's dependent stages, because they may block. */
         final ClosableEventLoop eventLoop;
 
         Pending(Request asked, ClosableEventLoop eventLoop) {

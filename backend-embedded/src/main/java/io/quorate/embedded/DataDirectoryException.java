@@ -29,21 +29,21 @@ public final class DataDirectoryException extends QuorateException {
 
     /** Why a directory cannot be used. */
     public enum Reason {
-        /** Another ensemble, in this process or another, has it open. */
+        /** Another ensemble, in this process or another, has opened the directory. */
         IN_USE,
-        /** It belongs to another ensemble, member or program, or was made for another number of members. */
+        /** The directory belongs to another ensemble, member or program, or was made for another number of members. */
         MISMATCH,
-        /** A newer release of Quorate wrote to it, and this one does not know all that it wrote. */
+        /** A newer release of Quorate wrote data that this release does not know. */
         NEWER,
-        /** It is empty though it was used before, and nobody has what it held. */
+        /** The directory is empty although it was used before, and no other member has its data. */
         LOST,
-        /** Its files are damaged, and nobody else has what they held. */
+        /** The files are damaged, and no other member has their data. */
         DAMAGED,
-        /** Others could redirect it or write to it. */
+        /** Other users could redirect the directory or write to it. */
         UNSAFE,
-        /** This process may not read it or write to it, or it is no directory. */
+        /** This process may not read or write the directory, or the path is no directory. */
         INACCESSIBLE,
-        /** There is no room. */
+        /** The disk is full. */
         FULL,
         /** The disk failed. */
         FAILED
@@ -61,7 +61,7 @@ public final class DataDirectoryException extends QuorateException {
         return reason;
     }
 
-    /** Whether a failure to start is somebody's mistake rather than a disk's. */
+    /** Returns whether a start failed because of an operator's mistake, and not because of a disk. */
     static boolean isMistake(Throwable cause) {
         Reason reason = reasonOf(cause);
         return reason != Reason.FAILED && reason != Reason.FULL;
@@ -133,7 +133,7 @@ public final class DataDirectoryException extends QuorateException {
     static DataDirectoryException lost(List<Integer> members, int size, int quorum) {
         String message = "members " + members + " of " + size + " lost their data, so that no " + quorum
                 + " members are left that can vouch for what was acknowledged; restore the directories from a backup, or"
-                + " begin anew in another one";
+                + " start again in another one";
         return new DataDirectoryException(Reason.LOST, message, null);
     }
 }

@@ -12,7 +12,7 @@ import java.util.Set;
 import org.slf4j.Logger;
 
 /**
- * Makes ensembles in this process from URIs, and one client of each.
+ * Creates ensembles in this process from URIs, and one client of each.
  *
  * <ul>
  *   <li>{@code embedded:}, or {@code embedded:?members=3}: in memory, gone with the process

@@ -108,8 +108,8 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     }
 
     /**
-     * Returns an ensemble in surroundings that let things go wrong; it is not started. For
-     * {@code io.quorate.embedded.testing}, which is what users see of it: the type of the argument is not exported.
+     * Returns an ensemble in an environment that injects faults; it is not started. For
+     * {@code io.quorate.embedded.testing}only: the type of the argument is not exported.
      */
     @SuppressWarnings("exports")
     public static EmbeddedEnsemble of(EnsembleOptions config, Environment.Factory surroundings) {
@@ -126,7 +126,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
      *
      * @return this
      * @throws DataDirectoryException if too many members could not use their directories, or one of them for a reason
-     *     that somebody must mend; the ensemble is closed then
+     *     that an operator must correct; the ensemble is closed then
      * @throws BackendUnavailableException if no leader was established within {@link EnsembleOptions#startTimeout()},
      *     or the thread was interrupted (it still is then), or another one closed the ensemble; the ensemble is closed
      *     then
@@ -249,7 +249,7 @@ public final class EmbeddedEnsemble implements AutoCloseable {
         }
     }
 
-    /** Returns what the members looked like a moment ago, in the order of their ids. Never blocks. */
+    /** Returns the recent status of the members, in the order of their ids. Never blocks. */
     public List<MemberStatus> status() {
         return status.members;
     }
@@ -272,9 +272,9 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     }
 
     /**
-     * Stops a member in good order and returns when it has released what it held. Its sessions move to other members
-     * first; a leader finishes what it has proposed and hands its seat over, so that callers notice a pause at most.
-     * Does nothing if the member does not run.
+     * Stops a member gracefully, and returns when it has released its resources. Its sessions move to other members
+     * first; a leader commits its proposals and hands the leadership over, so that callers notice a pause at most. Does
+     * nothing if the member does not run.
      *
      * <p>If those that remain are no quorum, more than half of all members, nothing is served before enough are started
      * again: operations wait for that as long as their sessions live. An interrupt does not end the wait; it is kept
@@ -290,8 +290,8 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     }
 
     /**
-     * Ends a member without a farewell, as if its process had died, and returns when it has released what it held. Does
-     * nothing if the member does not run. For the rest the same as {@link #stop(int)}.
+     * Stops a member abruptly, as if its process had died, and returns when it has released its resources. Does nothing
+     * if the member does not run. Otherwise like {@link #stop(int)}.
      *
      * @param id 1 to the number of members
      * @throws IllegalArgumentException if there is no such member
@@ -303,8 +303,8 @@ public final class EmbeddedEnsemble implements AutoCloseable {
     }
 
     /**
-     * Starts a member that was stopped or killed, or failed, and returns at once; the member catches up by itself.
-     * Whether it could use its directory is told by its {@linkplain #status() status}.
+     * Starts a member that was stopped or killed, or failed, and returns at once; the member catches up by itself. Its
+     * {@linkplain #status() status} shows whether it could use its directory.
      *
      * @param id 1 to the number of members
      * @throws IllegalArgumentException if there is no such member

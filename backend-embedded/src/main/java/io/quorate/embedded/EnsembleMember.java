@@ -89,7 +89,7 @@ public final class EnsembleMember implements AutoCloseable {
         int id = config.id();
         UUID cluster = clusterId(config.cluster());
         this.random = new SecureRandom();
-        // Greater than that of any earlier life, unless the clock was set back, and different from it even then.
+        // Greater than that of any earlier incarnation, unless the clock was set back, and different from it even then.
         this.incarnation =
                 (environment.wallMillis(id).getAsLong() << INCARNATION_SHIFT) | random.nextInt(1 << INCARNATION_SHIFT);
         this.addresses = new AddressBook(config.addresses());
@@ -205,7 +205,8 @@ public final class EnsembleMember implements AutoCloseable {
             throw new BackendUnavailableException(
                     "member " + config.id() + " cannot listen on " + config.listenAddress() + ": "
                             + e.getMessage()
-                            + "; end whoever uses the port, or see whether this is the address of member " + config.id()
+                            + "; end the process that uses the port, or see whether this is the address of member "
+                            + config.id()
                             + " and of this machine, and configure another one or bind",
                     e);
         }
@@ -326,12 +327,12 @@ public final class EnsembleMember implements AutoCloseable {
     }
 
     /**
-     * Stops the member in good order: its sessions are closed, a leader finishes what it has proposed and hands its
-     * seat over, and what was acknowledged is on its disk. A member that does not reach a quorum waits for nobody: the
-     * ensemble expires its sessions, and what they have in flight fails. Returns when everything is released, or with a
-     * warning in the log if the disk holds it up for longer than {@link MemberOptions#startTimeout()}. A stopped member
-     * is closed; to start it again, create another one. Idempotent. An interrupt does not end the wait, and is kept for
-     * the caller.
+     * Stops the member gracefully. Its sessions are closed, a leader commits its proposals and hands the leadership
+     * over, and all acknowledged writes are on its disk. A member that does not reach a quorum does not wait: the
+     * ensemble expires its sessions, and their operations in flight fail. Returns when everything is released, or with
+     * a warning in the log if the disk holds it up for longer than {@link MemberOptions#startTimeout()}. A stopped
+     * member is closed; to start it again, create another one. Idempotent. An interrupt does not end the wait, and is
+     * kept for the caller.
      */
     public void stop() {
         if (!host.markClosed(closedMeanwhile())) {
@@ -386,14 +387,14 @@ public final class EnsembleMember implements AutoCloseable {
         return supervisor.awaitServing(TimeUnit.NANOSECONDS.convert(timeout));
     }
 
-    /** Returns what this member looked like a moment ago. Never blocks. */
+    /** Returns the recent status of this member. Never blocks. */
     public MemberStatus status() {
         return supervisor.status();
     }
 
     /**
-     * Returns what the ensemble looked like a moment ago, as far as this member knows: its own role, and of the others
-     * whether they lead and whether it is connected to them. Never blocks.
+     * Returns the recent state of the ensemble, as far as this member knows: its own role, and of the others whether
+     * they lead and whether it is connected to them. Never blocks.
      */
     public BackendView describe() {
         return supervisor.describe();
@@ -419,7 +420,7 @@ public final class EnsembleMember implements AutoCloseable {
     }
 
     /**
-     * Returns the figures that {@link #register} shows over JMX, for other monitoring. Each call of their methods
+     * Returns the metrics that {@link #register} shows over JMX, for other monitoring. Each call of their methods
      * returns the present value.
      */
     public EnsembleMemberMXBean metrics() {
@@ -456,7 +457,7 @@ public final class EnsembleMember implements AutoCloseable {
      * recorded this. Use observers for more instances than seven: they do not slow commits, and the loss of any number
      * of them does not stop the ensemble.
      *
-     * <p>For the rest the same as {@link #addMemberAsync}. To let an observer vote, add it as a member.
+     * <p>Otherwise like {@link #addMemberAsync}. To let an observer vote, add it as a member.
      *
      * @param id 1 to 63; leave 1 to 7 to members that vote
      * @param address as in {@link #addMemberAsync}
@@ -534,7 +535,8 @@ public final class EnsembleMember implements AutoCloseable {
     }
 
     /**
-     * Returns the port that it listens on, which the system has chosen if the configuration says 0; 0 before the start.
+     * Returns the port on which this member listens, which the system has chosen if the configuration says 0; 0 before
+     * the start.
      */
     public int port() {
         return port;
@@ -550,7 +552,10 @@ public final class EnsembleMember implements AutoCloseable {
         return clients == null ? Optional.empty() : Optional.of(ZooKeeperPort.connectString(clients.addresses()));
     }
 
-    /** Returns how many connections to its port were closed because they had not proved in time to be a member's. */
+    /**
+     * Returns how many connections to this member's port were closed because they had not proved in time to be a
+     * member's.
+     */
     public long refusedConnections() {
         return network.refusedConnections();
     }

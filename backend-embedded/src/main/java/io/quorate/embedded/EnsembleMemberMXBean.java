@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A member as it is seen over JMX. All of it is as it was a moment ago; reading it never blocks, and changes nothing.
+ * The JMX attributes of a member.
  *
  * @see EnsembleMember#register
  */
@@ -16,31 +16,31 @@ public interface EnsembleMemberMXBean {
     /** Returns the id of the member. */
     int getId();
 
-    /** Returns whether it runs, by the names of {@link MemberStatus.Condition}. */
+    /** Returns the name of the member's {@link MemberStatus.Condition}. */
     String getCondition();
 
     /**
-     * Returns the part it plays: {@code LEADER}, {@code FOLLOWER}, {@code LOOKING} for a leader, or {@code UNREACHABLE}
+     * Returns the member's role: {@code LEADER}, {@code FOLLOWER}, {@code LOOKING} for a leader, or {@code UNREACHABLE}
      * if it does not run.
      */
     String getRole();
 
-    /** Returns the term of the leader it takes part in, 0 if none. */
+    /** Returns the epoch in which the member takes part, 0 if none. */
     long getEpoch();
 
     /** Returns the id of the member that leads as far as this one knows, 0 if none. */
     int getLeader();
 
-    /** Returns the last index of its log. */
+    /** Returns the last index of the member's log. */
     long getLogEnd();
 
-    /** Returns the last index that it knows to be committed. */
+    /** Returns the last index that the member knows to be committed. */
     long getCommitIndex();
 
-    /** Returns the index up to which its state has come. */
+    /** Returns the last index that the member has applied. */
     long getApplied();
 
-    /** Returns how many sessions are connected to it. */
+    /** Returns how many sessions are connected to the member. */
     int getSessions();
 
     /** Returns the number of entries of the ensemble, see {@link StateStatus}. */
@@ -52,7 +52,7 @@ public interface EnsembleMemberMXBean {
     /** Returns how many bytes of heap the entries may take; writes that need more are refused. */
     long getStateLimitBytes();
 
-    /** Returns the ids of the members that it is connected to. */
+    /** Returns the ids of the members to which this member is connected. */
     List<Integer> getConnected();
 
     /**
@@ -64,24 +64,27 @@ public interface EnsembleMemberMXBean {
     /** Returns how many bytes wait to be sent to other members. */
     long getPendingBytes();
 
-    /** Returns how many connections to its port were closed because they had not proved in time to be a member's. */
+    /**
+     * Returns how many connections to the members port were closed because they had not proved in time to be a
+     * member's.
+     */
     long getRefusedConnections();
 
-    /** Returns how often its disk has made records durable. */
+    /** Returns how often the member's disk has made records durable. */
     long getDiskForces();
 
-    /** Returns how often that was slow, see {@link MemberStatus.Disk}. */
+    /** Returns how many forces of the disk were slow, see {@link MemberStatus.Disk}. */
     long getDiskSlowForces();
 
-    /** Returns how many milliseconds that took the last time. */
+    /** Returns the duration of the last force, in milliseconds. */
     double getDiskLastMillis();
 
-    /** Returns how many milliseconds that took at most. */
+    /** Returns the duration of the longest force, in milliseconds. */
     double getDiskLongestMillis();
 
-    /** Returns what an operator should do something about although the member runs, or an empty text. */
+    /** Returns the problems of the running member that need an operator, or an empty text. */
     String getAlert();
 
-    /** Returns why it has failed, or an empty text. */
+    /** Returns why the member has failed, or an empty text. */
     String getFailure();
 }

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * How an ensemble inside one process is set up.
+ * The configuration of an ensemble in one process.
  *
  * <p>Immutable; made by a {@linkplain #builder builder}.
  */

@@ -79,7 +79,7 @@ final class Host implements ServedEnsemble {
          */
         abstract void update(List<Member> running);
 
-        /** Returns what is known of the ensemble. Called by any thread. */
+        /** Returns the known state of the ensemble. Called by any thread. */
         abstract BackendView describe();
     }
 
@@ -203,8 +203,8 @@ final class Host implements ServedEnsemble {
     }
 
     /**
-     * Starts all members of this process, and does not wait. The number of this life must be greater than that of any
-     * earlier one.
+     * Starts all members of this process, and does not wait. The incarnation must be greater than that of any earlier
+     * one.
      */
     void startMembers(long incarnation) {
         frontEnd.submit(() -> slots.forEach(slot -> start(slot, incarnation)));
@@ -353,7 +353,7 @@ final class Host implements ServedEnsemble {
                 throw cause;
             }
             throw new IllegalStateException(
-                    loop + " did not answer within " + LOOP_LIMIT + ": something holds it up; a thread dump tells what",
+                    loop + " did not answer within " + LOOP_LIMIT + ": something holds it up; a thread dump shows what",
                     e);
         }
     }

@@ -83,7 +83,7 @@ public final class MemberOptions {
         if (security instanceof MemberSecurity.MutualTls tls) {
             check(
                     tls.principals().keySet().equals(members.keySet()),
-                    "each of the members " + ids(members.keySet()) + " needs a principal, and nobody else; there are"
+                    "each of the members " + ids(members.keySet()) + " needs a principal, and no other id; there are"
                             + " principals of " + ids(tls.principals().keySet()));
             check(
                     tls.principals().values().stream().distinct().count() == members.size(),

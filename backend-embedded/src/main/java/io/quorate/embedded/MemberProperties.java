@@ -96,7 +96,7 @@ final class MemberProperties {
     }
 
     private MemberOptions config() throws IOException {
-        // First, as a key with a mistake in it would be told of as one that is missing.
+        // First, because a misspelled key would otherwise be reported as missing.
         refuse(key -> !KEYS.contains(key) && !key.startsWith(MEMBER) && !key.startsWith(PRINCIPAL));
         String cluster = required("cluster");
         int id = memberId();
@@ -273,7 +273,7 @@ final class MemberProperties {
         Map<Integer, String> principals = numbered(PRINCIPAL);
         if (!principals.keySet().equals(members.keySet())) {
             throw refused("tls.member.ID must be there for each of the members " + members.keySet()
-                    + " and for nobody else, not for " + principals.keySet()
+                    + " and for no other id, not for " + principals.keySet()
                     + "; it says which name or subject the certificate of that member has");
         }
         Map<String, Integer> owners = new TreeMap<>();
@@ -281,7 +281,7 @@ final class MemberProperties {
             Integer other = owners.put(principal, member);
             if (principal.isEmpty() || other != null) {
                 throw refused(PRINCIPAL + member + " must be what the certificate of member " + member
-                        + " says and that of nobody else, not \"" + principal + "\"");
+                        + " says and that of no other member, not \"" + principal + "\"");
             }
         });
         return principals;
@@ -304,7 +304,7 @@ final class MemberProperties {
             throw new IOException(
                     printable(file + ": key.file names " + from + ", which cannot be used: " + e.getMessage()), e);
         } catch (IllegalArgumentException e) {
-            // That of the digits would show a part of the key, which is not the cause of anything.
+            // The exception of the parser would show a part of the key, so it must not become the cause.
             throw namesTheFile(e) ? e : refused(names + unusable(e) + remedy);
         }
     }
@@ -343,7 +343,7 @@ final class MemberProperties {
                 return number;
             }
         } catch (NumberFormatException e) {
-            // Said below.
+            // Reported below.
         }
         throw refused(key + " must be a number from " + least + " to " + most + ", not \"" + value + "\"");
     }

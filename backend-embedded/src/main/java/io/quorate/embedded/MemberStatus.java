@@ -14,19 +14,19 @@ import java.util.OptionalLong;
 /**
  * The recent status of a member.
  *
- * @param id its id, counted from 1
+ * @param id the member's id, counted from 1
  * @param condition whether it runs
- * @param role the part it plays; {@link BackendView.Role#UNREACHABLE} if it does not run
- * @param epoch the leader's term it takes part in, 0 if none
- * @param applied the revision up to which its state has come
+ * @param role its role; {@link BackendView.Role#UNREACHABLE} if it does not run
+ * @param epoch the epoch in which it takes part, 0 if none
+ * @param applied the last revision that it has applied
  * @param digest the digest of its state; members with the same {@code applied} have the same
  * @param sessions how many sessions are connected to it
  * @param state how much it keeps, and how much it may keep
  * @param disk how fast its disk is; empty if it keeps its data in memory, or does not run
- * @param alert what an operator should do something about, although the member runs: damaged files, lost data, a disk
- *     that is nearly full or slow, entries that nearly fill the heap, a certificate that expires, a member that is
- *     refused because of its configuration. An alert ends with its cause, except that of damaged files, which lasts
- *     until the member is restarted
+ * @param alert the problems of the running member that need an operator: damaged files, lost data, a disk that is
+ *     nearly full or slow, entries that nearly fill the heap, a certificate that expires, a member that is refused
+ *     because of its configuration. An alert ends with its cause, except that of damaged files, which lasts until the
+ *     member is restarted
  * @param failure why it failed, if it did
  */
 public record MemberStatus(
@@ -50,13 +50,13 @@ public record MemberStatus(
 
     /** Whether a member runs. */
     public enum Condition {
-        /** It was not started, or was stopped. */
+        /** The member was not started, or was stopped. */
         STOPPED,
-        /** It reads its directory. */
+        /** The member reads its directory. */
         RECOVERING,
-        /** It takes part in its ensemble. */
+        /** The member takes part in its ensemble. */
         RUNNING,
-        /** It stopped by itself and does nothing more; {@link MemberStatus#failure} says why. */
+        /** The member has halted by itself; {@link MemberStatus#failure} says why. */
         FAILED
     }
 
@@ -129,7 +129,7 @@ public record MemberStatus(
     /**
      * Returns the member as it appears in the description of a backend.
      *
-     * @param newest the revision up to which the ensemble has come, if known
+     * @param newest the newest revision of the ensemble, if known
      */
     BackendView.Member view(OptionalLong newest) {
         boolean reachable = role != BackendView.Role.UNREACHABLE;

@@ -23,8 +23,8 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
- * The part of one member in an ensemble of several processes: whether it may begin a new cluster, whether it serves,
- * and what it knows of the others.
+ * Supervises one member of an ensemble in several processes: decides whether it may begin a new cluster, and publishes
+ * whether it serves and what it knows of the others.
  */
 final class MemberSupervisor extends Host.Supervisor {
 
@@ -72,7 +72,7 @@ final class MemberSupervisor extends Host.Supervisor {
     private volatile Known known;
 
     /**
-     * Creates the part of a member that is not started.
+     * Creates the supervisor of a member that is not started.
      *
      * @param network connects the member to the others; not called by this constructor
      */
@@ -182,7 +182,7 @@ final class MemberSupervisor extends Host.Supervisor {
     void beginAs(BootstrapStatus others) {
         if (others == BootstrapStatus.ESTABLISHED) {
             log.warn(
-                    "member {} was told to begin a new cluster, but others have begun it before: it gets everything"
+                    "member {} is configured to begin a new cluster, but others have begun it before: it gets everything"
                             + " from them, and does not vote before; take bootstrap out of its configuration",
                     config.id());
         } else {
@@ -290,7 +290,7 @@ final class MemberSupervisor extends Host.Supervisor {
                     + " member, delete its directory, and start it again";
         } else if (network.get().alert().isPresent()
                 || !network.get().memberAlerts().isEmpty()) {
-            // To begin anew would not help, and might cost what the others have.
+            // A new cluster would not help, and might lose the data of the others.
             return what;
         }
         return what + ". If this is a new cluster, stop all its members, delete their directories, set bootstrap=true"

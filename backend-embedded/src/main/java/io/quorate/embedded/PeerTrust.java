@@ -70,7 +70,7 @@ final class PeerTrust {
                     + " allowInsecureNetwork(true) in code");
         }
         log.warn(
-                "member {} uses {} with a shared key only: whoever is on the way between members can read and change"
+                "member {} uses {} with a shared key only: anyone on the network between members can read and change"
                         + " what they say",
                 config.id(),
                 exposed.get());

@@ -3,7 +3,7 @@ package io.quorate.embedded;
 import io.quorate.embedded.member.Member;
 
 /**
- * How much a member keeps for the ensemble. The figures are equal on all members that have applied the same writes.
+ * The size of the replicated state on a member. The values are equal on all members that have applied the same writes.
  *
  * @param entries the number of entries, with those that recipes create
  * @param bytes the heap that the entries take, estimated

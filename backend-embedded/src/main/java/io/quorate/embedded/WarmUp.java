@@ -37,14 +37,14 @@ final class WarmUp {
                 EmbeddedEnsemble.of(EnsembleOptions.builder(MEMBERS).build(), (plain, controls) -> silent)) {
             ensemble.start();
             Session session = ensemble.backend()
-                    .open(SessionOptions.builder("rehearsal").build())
+                    .open(SessionOptions.builder("warm-up").build())
                     .join();
             write(session, "/before");
             ensemble.stop(ensemble.leader().orElseThrow());
             write(session, "/after");
             return true;
         } catch (RuntimeException | Error e) {
-            log.debug("the rehearsal of a change of leaders failed", e);
+            log.debug("the warm-up of a change of leaders failed", e);
             return false;
         }
     }

@@ -54,7 +54,9 @@ public final class ConfigInputs {
         }
     }
 
-    /** Whether the digits of the key are nowhere but in its file, so that whoever shows them has them from there. */
+    /**
+     * Whether the digits of the key are nowhere but in its file, so that a message that shows them has them from there.
+     */
     private static boolean isHidden(byte[] properties, byte[] key) {
         String digits = new String(key, StandardCharsets.US_ASCII).strip();
         return digits.matches("[0-9a-fA-F]{32,}") && !new String(properties, StandardCharsets.UTF_8).contains(digits);

@@ -217,7 +217,7 @@ final class DataDirectoryTest {
                 .start();
         try {
             assertThat(holder.inputReader().readLine()).isEqualTo("started");
-            // A second attempt must not have given up anybody's lock.
+            // A second attempt must not have given up the owner's lock.
             assertRefused(ensemble(1), Reason.IN_USE, Long.toString(holder.pid()));
             assertRefused(ensemble(1), Reason.IN_USE, Long.toString(holder.pid()));
         } finally {

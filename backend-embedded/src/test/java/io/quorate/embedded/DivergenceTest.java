@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member whose state is not what a quorum has stops, is set aside, and the others go on. */
+/** A member whose state is not what a quorum has stops, is set aside, and the others continue. */
 final class DivergenceTest {
 
     @TempDir

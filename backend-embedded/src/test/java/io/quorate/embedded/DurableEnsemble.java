@@ -77,9 +77,7 @@ final class DurableEnsemble implements AutoCloseable {
         return new DurableEnsemble(directory, members, SMALL, records, QUICK);
     }
 
-    /**
-     * An ensemble whose members take long to lose patience with each other and with their disks, and is not started.
-     */
+    /** An ensemble with long timeouts for its members and their disks. It is not started. */
     static DurableEnsemble patient(Path directory, int members) {
         return new DurableEnsemble(directory, members, LogLimits.DEFAULT, 1_000_000, Duration.ofSeconds(20));
     }

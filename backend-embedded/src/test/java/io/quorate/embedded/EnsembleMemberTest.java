@@ -132,7 +132,7 @@ class EnsembleMemberTest {
                 trio.stop(id);
             }
             for (int id = 1; id <= 3; id++) {
-                // The flag may stay in the configuration: what is there is never begun anew.
+                // The flag may stay in the configuration: existing data is never replaced.
                 EnsembleMember unused =
                         trio.start(trio.config(id).toBuilder().bootstrap(true).build());
             }
@@ -473,10 +473,7 @@ class EnsembleMemberTest {
         }
     }
 
-    /**
-     * Its sessions cannot be closed, and nobody is left to come for it: waiting would be of no use, however long it may
-     * be waited for one.
-     */
+    /** Its sessions cannot be closed, and no other member can come, so waiting would be of no use. */
     @Test
     @Timeout(120)
     void memberWithoutAQuorumStopsThoughItsSessionsAreOpenAndOthersAreBeingOpened() throws Exception {

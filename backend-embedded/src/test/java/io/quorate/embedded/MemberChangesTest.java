@@ -150,7 +150,7 @@ class MemberChangesTest {
         }
     }
 
-    /** Without a quorum a change waits, perhaps for hours. By then nobody expects it any more. */
+    /** Without a quorum a change waits, perhaps for hours. By then no member expects it any more. */
     @Test
     void interruptedCallerDoesNotAskForTheChangeAnyMore() {
         CompletableFuture<Void> change = new CompletableFuture<>();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A member is set up as its configuration says, or is told which line is wrong. */
+/** A member is set up as its configuration says, or reports which line is wrong. */
 class MemberOptionsTest {
 
     private static final String COMPLETE = """

@@ -66,7 +66,7 @@ final class RecoveryFigures {
         }
     }
 
-    /** Returns the processor time of all threads, which tells a busy machine from a slow program. */
+    /** Returns the processor time of all threads, which distinguishes a busy machine from a slow program. */
     private static long cpuMillis() {
         return ProcessHandle.current()
                 .info()

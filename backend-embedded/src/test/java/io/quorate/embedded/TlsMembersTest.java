@@ -632,7 +632,7 @@ class TlsMembersTest {
             EnsembleMember unused = trio.start(secured(trio.config(3), own, key));
             trio.awaitVoting();
             Files.write(own, Files.readAllBytes(certificates.resolve("newer-3.pem")));
-            // Member 3 connects anew, by the pair that fits.
+            // Member 3 connects again, by the pair that fits.
             trio.stop(1);
             EnsembleMember first = trio.start(secured(trio.config(1), "member-1"));
             await().atMost(MemberTrio.LIMIT)

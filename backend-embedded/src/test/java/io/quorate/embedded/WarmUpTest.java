@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** A rehearsal that failed would only be noticed by how long the first change of a leader takes. */
+/** A failed warm-up would otherwise show only in the duration of the first change of leaders. */
 final class WarmUpTest {
 
     @Test

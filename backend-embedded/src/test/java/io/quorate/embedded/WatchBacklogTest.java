@@ -34,7 +34,7 @@ final class WatchBacklogTest {
     /** More than waits before it is merged, and far less than there are changes. */
     private static final int FEW = 400;
 
-    /** A listener, and the values that it makes of what it is told: those of the revision of each batch. */
+    /** A listener, and the values that it derives from its batches, by their revisions. */
     private final class View implements WatchListener {
         final Map<Key, String> values = new TreeMap<>();
         final List<WatchBatch> batches = new ArrayList<>();

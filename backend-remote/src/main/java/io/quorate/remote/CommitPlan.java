@@ -31,7 +31,7 @@ final class CommitPlan {
         CHANGE,
         /** Counts a creation. */
         BUMP,
-        /** Removes a ticket that the session has given back. */
+        /** Removes a ticket that the session has released. */
         REMOVAL
     }
 

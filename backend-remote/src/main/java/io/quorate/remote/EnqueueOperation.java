@@ -88,7 +88,7 @@ final class EnqueueOperation extends SlottedWrite {
     private @Nullable QuorateException parentFailure;
 
     /**
-     * Creates it.
+     * Creates an operation that is not sent yet.
      *
      * @param listsAhead whether to list the tickets ahead
      */

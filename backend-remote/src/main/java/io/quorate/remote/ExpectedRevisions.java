@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Unknown revisions are looked up together with the stripes of their keys, in one atomic read. If a key has a later
  * revision, the expectation can never be met again. The commit is then sent with a check that fails, so that the server
- * names the first obstacle. If the key has an earlier revision or does not exist, the server may lag behind, so the
+ * names the first failed check. If the key has an earlier revision or does not exist, the server may lag behind, so the
  * look-up is repeated behind a barrier.
  *
  * <p>The stripes count only creations by adapters with the same namespace. The commit therefore also writes the

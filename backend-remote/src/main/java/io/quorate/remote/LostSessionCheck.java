@@ -36,7 +36,7 @@ final class LostSessionCheck {
     private long leaderSince;
 
     /**
-     * Creates it.
+     * Creates a check that has not started.
      *
      * @param timeout the session's timeout
      * @param servers the servers to ask

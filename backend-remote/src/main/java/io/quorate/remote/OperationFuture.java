@@ -12,7 +12,7 @@ final class OperationFuture<T extends @Nullable Object> extends CompletableFutur
     private final Runnable whenAbandoned;
 
     /**
-     * Creates it.
+     * Creates an incomplete future.
      *
      * @param whenAbandoned runs on the event loop after the caller has completed the future
      */
@@ -21,12 +21,12 @@ final class OperationFuture<T extends @Nullable Object> extends CompletableFutur
         this.whenAbandoned = whenAbandoned;
     }
 
-    /** Completes it with the result of the operation. Returns false if the caller has completed it before. */
+    /** Completes the future with the result of the operation. Returns false if the caller has completed it before. */
     boolean settle(@Nullable T value) {
         return super.complete(value);
     }
 
-    /** Completes it with the failure of the operation. */
+    /** Completes the future with the failure of the operation. */
     void fail(Throwable cause) {
         super.completeExceptionally(cause);
     }

@@ -43,7 +43,7 @@ final class Requests {
     private final Runnable whenExpired;
 
     /**
-     * Creates it.
+     * Creates the sender for one ZooKeeper handle.
      *
      * @param whenExpired runs when a server reports that the session has expired
      */

@@ -53,7 +53,7 @@ final class SessionConnector implements Watcher {
     private boolean failed;
 
     /**
-     * Creates it without starting anything.
+     * Creates a connector, and starts nothing.
      *
      * @param servers the servers to connect to
      * @param whenOver runs once the session has ended, or once the opening has failed and its connection is closed

@@ -126,7 +126,7 @@ abstract class SlottedWrite extends PendingOperation {
         if (awaited != null && awaited.done) {
             failNow(context.owned().refusal());
         } else {
-            // The tickets that the session has given back must not count.
+            // The tickets that the session has released must not count.
             context.removals().send();
             awaited = context.owned().recount();
             recount = awaited;

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * backend, written under the guard of the lease together with a key named by the token, and a number in this process
  * that is read and written in two steps, each through a {@link FencingGate}.
  *
- * <p>The keys are the trail by which increments are judged whose fate the client was not told.
+ * <p>The keys show which increments happened, also if the client did not learn their outcome.
  */
 final class LockHammer implements AutoCloseable {
 

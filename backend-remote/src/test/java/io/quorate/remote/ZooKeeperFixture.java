@@ -83,7 +83,7 @@ class ZooKeeperFixture implements BackendFixture {
     private Duration timeout = TIMEOUT;
     private long lastReaping = System.nanoTime();
 
-    /** The way of one session to the servers. */
+    /** The connection of one session to the servers. */
     private static final class Link {
 
         private final List<ZooKeeperProxy> proxies = new ArrayList<>();

@@ -21,7 +21,7 @@ public interface Backend extends AutoCloseable {
      * {@link BackendUnavailableException} when it could not be reached within the connection timeout of the backend,
      * {@link BackendUnavailableException.Reason#NO_QUORUM} when it was reached but cannot serve,
      * {@link AccessDeniedException} when it refused the credentials. Cancelling the future abandons the attempt; a
-     * session that is accepted all the same is closed.
+     * session that is accepted nevertheless is closed.
      *
      * @throws IllegalArgumentException if the session timeout lies outside of {@link #capabilities()}
      * @throws IllegalStateException if this backend is closed
@@ -34,8 +34,8 @@ public interface Backend extends AutoCloseable {
     /**
      * Describes the service for health checks and display: members, roles, leader, latency.
      *
-     * <p>The answer is a picture, not a proof: it may be out of date when it arrives. It never fails because the
-     * service is down; an unreachable member is listed as such.
+     * <p>The answer may be out of date when it arrives. It never fails because the service is down; an unreachable
+     * member is listed as such.
      */
     CompletableFuture<BackendView> describe();
 

@@ -4,7 +4,7 @@ import java.net.URI;
 import java.util.Set;
 
 /**
- * Makes a backend from a URI, so that the choice of backend is one string.
+ * Creates a backend from a URI, so that the choice of backend is one string.
  *
  * <p>Providers are found through {@link java.util.ServiceLoader} and need a public constructor without parameters.
  */

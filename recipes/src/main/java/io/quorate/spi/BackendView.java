@@ -16,7 +16,7 @@ import java.util.OptionalLong;
  */
 public record BackendView(String kind, boolean available, List<Member> members) {
 
-    /** The part that a member plays in its ensemble. */
+    /** The role of a member in its ensemble. */
     public enum Role {
         /** Orders the writes of an ensemble. */
         LEADER,
@@ -36,13 +36,13 @@ public record BackendView(String kind, boolean available, List<Member> members) 
      * One member of the ensemble.
      *
      * @param name address or id, unique in the view
-     * @param role the part it plays
-     * @param epoch the leader's term it follows, if known
+     * @param role its role
+     * @param epoch the epoch that it follows, if known
      * @param latency its average time to answer a request, if known
      * @param connections how many clients are connected to it, if known
      * @param sessions how many sessions it knows, if known
      * @param behind how many transactions of the leader it has not applied, or not confirmed, if known
-     * @param alert what an operator should do something about, if anything
+     * @param alert the problems that need an operator, if any
      */
     public record Member(
             String name,

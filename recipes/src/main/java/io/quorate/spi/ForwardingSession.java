@@ -7,15 +7,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A session around another one that leaves everything but the operations to it: its identity, its state and its time,
- * its watches and its end. Each operation is for the subclass to decide, so that none is passed on by oversight.
+ * Forwards everything but the operations to another session: its identity, state, time, watches and end. The subclass
+ * implements each operation, so that none is passed on by oversight.
  */
 public abstract class ForwardingSession implements Session {
 
-    /** The session around which this one is. */
+    /** The wrapped session. */
     protected final Session session;
 
-    /** Creates a session around another one. */
+    /** Wraps a session. */
     protected ForwardingSession(Session session) {
         this.session = session;
     }

@@ -6,7 +6,7 @@ import io.quorate.Key;
 import io.quorate.internal.Printable;
 
 /**
- * A place in a queue, as all clients see it.
+ * A ticket in a queue, as all clients see it.
  *
  * @param key the ticket's key, unique for ever
  * @param name the last segment of the key, taken apart

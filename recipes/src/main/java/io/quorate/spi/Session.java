@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's standing with a backend: what it owns there lives as long as the session does.
+ * A client's session with a backend. The entries that it owns exist as long as the session does.
  *
  * <p><b>Threads.</b> Every method may be called by any thread, the event loop included, and returns without waiting for
  * the backend. Futures complete, listeners are called and scheduled tasks run on the {@linkplain #eventLoop() event
@@ -30,18 +30,18 @@ import org.jspecify.annotations.Nullable;
  * from the call itself. Keys are relative to the namespace of the session.
  *
  * <p><b>Order.</b> Operations of one session on one key take effect in the order in which they were issued, and many
- * may be in flight: nobody needs to wait for one before issuing the next.
+ * may be in flight: a caller need not wait for one before issuing the next.
  *
  * <p><b>Silence.</b> While the session is {@link SessionState#SUSPENDED}, operations wait. A read, and a write that has
- * not been sent, simply continue after a reconnection. For a write whose reply was lost the backend finds out what
- * became of it and returns the original result; it is never applied twice. Nothing here times out by itself: whoever
+ * not been sent, simply continue after a reconnection. For a write whose reply was lost the backend finds out its
+ * outcome and returns the original result; it is never applied twice. No operation times out by itself: a caller that
  * needs a deadline cancels the future ({@link CompletableFuture#orTimeout} does), and may then conclude what the
  * operation's comment says about cancellation.
  *
  * <p><b>The end.</b> After {@link SessionState#EXPIRED} or {@link SessionState#CLOSED} every operation fails with
  * {@link SessionExpiredException} or {@link SessionClosedException}: the returned future is done already. A commit that
- * was in flight then fails with {@link OutcomeUnknownException} if its fate could not be learned. The state is
- * published before any operation fails and any watch ends because of it.
+ * was in flight then fails with {@link OutcomeUnknownException} if the backend could not learn its outcome. The state
+ * is published before any operation fails and any watch ends because of it.
  */
 public interface Session extends AutoCloseable {
 
@@ -142,12 +142,12 @@ public interface Session extends AutoCloseable {
      * <p>One commit creates all tickets or none, so that they have the same revision. Of two such calls, one is ahead
      * of the other in every queue that they share, so that they cannot wait for each other.
      *
-     * <p>It takes one round trip, however many queues there are and whoever is ahead. A missing queue is created, with
-     * its parents; the backend removes what was created in this way some time after it became empty, and keeps what a
-     * commit created. It fails with {@link CommitFailedException.Reason#PARENT_IS_OWNED} if a queue is or lies below a
-     * session-owned entry. It completes after the batch by which a watch of this session on a queue learns of the
-     * ticket. Cancelling it removes the tickets if there are any or come to be any; the removal is retried until the
-     * session ends.
+     * <p>It takes one round trip, however many queues there are and however long they are. A missing queue is created,
+     * with its parents; the backend removes what was created in this way some time after it became empty, and keeps
+     * what a commit created. It fails with {@link CommitFailedException.Reason#PARENT_IS_OWNED} if a queue is or lies
+     * below a session-owned entry. It completes after the batch by which a watch of this session on a queue learns of
+     * the ticket. Cancelling it removes the tickets if there are any or come to be any; the removal is retried until
+     * the session ends.
      *
      * <p>Only tickets, and entries whose name begins with {@code ~}, belong in a queue. Where other programs can write
      * to the backend, it fails with {@link CommitFailedException.Reason#FOREIGN_ENTRY} if a queue that it lists holds
@@ -167,9 +167,9 @@ public interface Session extends AutoCloseable {
             List<Key> queues, String label, @Nullable Bytes value, boolean listsAhead);
 
     /**
-     * Gives a ticket back. Idempotent; the removal is retried until it is confirmed or the session has ended, so that
-     * the future only ever fails with {@link SessionExpiredException} or {@link SessionClosedException}, and even then
-     * the ticket is gone. It removes this very ticket and never a later one. Cancelling only stops the waiting.
+     * Releases a ticket. Idempotent; the removal is retried until it is confirmed or the session has ended, so that the
+     * future only ever fails with {@link SessionExpiredException} or {@link SessionClosedException}, and even then the
+     * ticket is gone. It removes this very ticket and never a later one. Cancelling only stops the waiting.
      *
      * @throws IllegalArgumentException if the ticket is another session's
      */
@@ -181,9 +181,9 @@ public interface Session extends AutoCloseable {
      * one always arrives. A reply about a key in scope never overtakes the batch that brings the listener to that
      * state.
      *
-     * <p>Reconnections are the backend's business: it reads again what may have been missed and delivers one batch,
-     * marked as a gap, even if nothing was missed: it tells that the view is in step again. Entries are compared by
-     * both revisions.
+     * <p>After a reconnection, the backend reads again what may have been missed and delivers one batch, marked as a
+     * gap, even if nothing was missed: that batch shows that the view is current again. Entries are compared by both
+     * revisions.
      *
      * @param key any key that need not exist; not {@link Key#ROOT} for {@link Watch.Scope#QUEUE} and
      *     {@link Watch.Scope#ENTRY}

@@ -43,21 +43,21 @@ public sealed interface SessionEvent extends QuorateListener.Event {
         COMMIT,
         /** Takes a ticket in a queue. */
         ENQUEUE,
-        /** Gives a ticket back. */
+        /** Releases a ticket. */
         DEQUEUE
     }
 
     /** How an operation on the backend ended. */
     enum Result {
-        /** It happened. */
+        /** The operation happened. */
         DONE,
-        /** It did not happen. */
+        /** The operation did not happen. */
         DID_NOT_HAPPEN,
-        /** It may have happened. */
+        /** The operation may have happened. */
         UNKNOWN,
         /** The session had ended. */
         SESSION_GONE,
-        /** The caller cancelled it. */
+        /** The caller cancelled the operation. */
         CANCELLED
     }
 }

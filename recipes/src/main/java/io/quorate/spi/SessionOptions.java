@@ -7,7 +7,7 @@ import io.quorate.internal.Printable;
 import java.time.Duration;
 
 /**
- * How to open a session.
+ * The options of a new session.
  *
  * <p>Immutable; made by a {@linkplain #builder builder}.
  */

@@ -1,7 +1,7 @@
 package io.quorate.spi;
 
 /**
- * The life of a session: {@code CONNECTED} and {@code SUSPENDED} alternate until one of the terminal states
+ * The state of a session: {@code CONNECTED} and {@code SUSPENDED} alternate until one of the terminal states
  * {@code EXPIRED} and {@code CLOSED} ends it for good.
  */
 public enum SessionState {

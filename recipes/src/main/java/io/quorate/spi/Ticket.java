@@ -7,7 +7,7 @@ import io.quorate.internal.Printable;
 import java.util.List;
 
 /**
- * A session's own place in a queue.
+ * A session's own ticket in a queue.
  *
  * @param queue the key of the queue
  * @param place the ticket's key and name

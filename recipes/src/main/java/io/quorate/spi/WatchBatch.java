@@ -100,7 +100,7 @@ public record WatchBatch(long revision, boolean initial, boolean gap, List<Chang
         /**
          * A ticket that is in the queue now.
          *
-         * @param place its place
+         * @param place its key and name
          */
         record Joined(QueueEntry place) implements Change {
             @Override
@@ -112,7 +112,7 @@ public record WatchBatch(long revision, boolean initial, boolean gap, List<Chang
         /**
          * A ticket that has left the queue for good.
          *
-         * @param place its place
+         * @param place its key and name
          */
         record Left(QueueEntry place) implements Change {
             @Override

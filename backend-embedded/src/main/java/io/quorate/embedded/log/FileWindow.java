@@ -19,7 +19,7 @@ final class FileWindow {
     /** Returns the bytes from an offset on, as far as the file has them. They are valid until the next call. */
     ByteBuffer read(long offset, int length) throws IOException {
         long wantedEnd = Math.min(offset + length, fileSize);
-        // The offset is after the end of the file if somebody has emptied it.
+        // The offset is after the end of the file if another program has emptied it.
         if (offset < base || Math.max(offset, wantedEnd) > base + buffer.limit()) {
             refill(offset, length);
         }

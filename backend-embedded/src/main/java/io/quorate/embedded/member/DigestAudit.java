@@ -69,7 +69,7 @@ final class DigestAudit {
         return count > quorumsOf.size() / 2;
     }
 
-    /** Names those that differ, once. */
+    /** Reports each member that differs, once. */
     private void reportDivergence(long index, Tally tally, long expected, boolean certain) {
         for (Map.Entry<Integer, Long> entry : new TreeMap<>(tally.digests).entrySet()) {
             if (entry.getValue() != expected) {

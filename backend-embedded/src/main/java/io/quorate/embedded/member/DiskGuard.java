@@ -40,7 +40,7 @@ final class DiskGuard {
 
     private static final Logger log = EscapingLogger.of(DiskGuard.class);
 
-    /** How long a word holds. */
+    /** Ticks until a notice expires. */
     private static final int NOTICE_TICKS = 5;
 
     /**
@@ -100,7 +100,7 @@ final class DiskGuard {
     /** The followers that have no room, and for how many ticks that is true unless they say so again. */
     private final Map<Integer, Integer> lowFollowers = new TreeMap<>();
 
-    /** For how long this member has led without room of its own. */
+    /** The ticks for which this member has led without room on its own disk. */
     private int lowTicks;
 
     /** The ticks for which a snapshot may still take space that it is about to free. */
@@ -121,12 +121,12 @@ final class DiskGuard {
         return refusalTicks > 0;
     }
 
-    /** Whether it leaves the ensemble to the others until there is room. */
+    /** Returns whether this member leaves the ensemble to the others until its disk has room. */
     boolean standsAside() {
         return aside;
     }
 
-    /** Returns what an operator should do something about. */
+    /** Returns the problems that need an operator. */
     Optional<String> alert() {
         StoreHealth health = store.health();
         if (aside && !member.isServing() && !health.full()) {
@@ -141,7 +141,7 @@ final class DiskGuard {
                 : health.alert(member.id());
     }
 
-    /** Takes the leader's word that the ensemble has no room. */
+    /** Handles the leader's notice that the ensemble has no room. */
     void ensembleIsFull() {
         refusalTicks = NOTICE_TICKS;
     }
@@ -159,7 +159,7 @@ final class DiskGuard {
         member.heap.followerReports(id, room.stateBytes());
     }
 
-    /** Takes the leader's word that the others manage without this member. */
+    /** Handles the leader's notice that the others form a quorum without this member. */
     void standAside() {
         StoreHealth health = store.health();
         if (health.full() || (health.space().isExhausted() && compactingTicks == 0)) {
@@ -196,7 +196,7 @@ final class DiskGuard {
         if (member.isServing()) {
             member.leave(reason);
         } else if (member.lifecycle() == Lifecycle.RUNNING && member.role() == RoleName.LEADING && member.size() > 1) {
-            // Its followers would wait in vain for the records that they lack.
+            // Its followers would never get the records that they lack.
             log.warn("member {} was elected, but does not lead: {}", member.id(), reason);
             member.add(new Event.HandOver());
         }

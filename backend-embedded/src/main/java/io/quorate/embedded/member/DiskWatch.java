@@ -9,11 +9,11 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 
 /**
- * Watches how long a member's disk takes and how much room it has. Fed by the storage's thread, asked by the member's.
+ * Measures the latency and the free space of a member's disk. The storage's thread updates the values, and the member's
+ * thread reads them.
  *
- * <p>An operation that takes longer than the limit is slow: it is told once in a while. One that takes three times as
- * long, or has been under way for that long, means that the disk stalls: a member that leads should leave that to
- * another.
+ * <p>An operation that takes longer than the limit is slow: a warning is logged from time to time. One that takes three
+ * times as long, or has been under way for that long, means that the disk stalls: a leader should step down.
  */
 final class DiskWatch {
 
@@ -127,8 +127,8 @@ final class DiskWatch {
     // ---- on any thread
 
     StoreHealth health() {
-        // In this order: were the time read first, what begins in between would seem to have begun when the last one
-        // did.
+        // In this order: if the time were read first, an operation that begins in between would get the start time of
+        // the last one.
         boolean under = busy;
         long since = busySince;
         long now = nanoTime.getAsLong();

@@ -4,12 +4,12 @@ import static io.quorate.internal.Printable.printable;
 
 import io.quorate.embedded.transport.PeerMessage;
 
-/** A member's state is not what the others have at the same index. */
+/** Thrown if a member's state differs from that of the others at the same index. */
 final class DivergedException extends IllegalStateException {
 
     private static final long serialVersionUID = 1L;
 
-    /** Whether it is this member that is wrong. */
+    /** Whether this member is certainly the one that is wrong. */
     final boolean certain;
 
     DivergedException(PeerMessage.Diverged found) {
@@ -23,7 +23,7 @@ final class DivergedException extends IllegalStateException {
                         + digest + ": it applied something else, which is a defect of the program or of its machine."
                         + " It stops; its files are set aside at its next start and kept for examination"
                 : "the state of this member at index " + index + " is not the leader's, whose digest is " + digest
-                        + ", and too few members run to tell which of the two is wrong. It stops and keeps its files;"
-                        + " start the other members, then this one, which computes its state anew from its log";
+                        + ", and too few members run to decide which of the two is wrong. It stops and keeps its files;"
+                        + " start the other members, then this one, which computes its state again from its log";
     }
 }

@@ -26,7 +26,7 @@ import java.util.UUID;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
-/** Opens the directory of a member and reads what it holds. Used by the storage's thread. */
+/** Opens the directory of a member and reads its data. Confined to the storage's thread. */
 class DurableRecovery {
 
     private static final long MEMBER_LIST_VERSION = 1;

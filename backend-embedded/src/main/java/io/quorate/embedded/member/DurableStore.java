@@ -119,7 +119,7 @@ final class DurableStore implements MemberStore {
     /** A snapshot whose parts were deleted before the member knew. Its next part must not begin a new file. */
     private @Nullable SnapshotInfo discarded;
 
-    /** The failure that the member has not heard of yet. */
+    /** The failure that has not been reported to the member yet. */
     private @Nullable Throwable unreported;
 
     private boolean closed;
@@ -422,7 +422,8 @@ final class DurableStore implements MemberStore {
                 fail(e);
             }
         } catch (IOException | RuntimeException | VirtualMachineError | LinkageError e) {
-            // Also an error, such as a lack of memory: this thread must go on, to say so and to release the directory.
+            // Also an error, such as a lack of memory: this thread must continue, to report it and to release the
+            // directory.
             fail(e);
         }
         // A failed store performs no more tasks. One that waits for space gives up once its member closes it.

@@ -19,11 +19,11 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The directory of an ensemble whose members live in one process: it says which ensemble this is, and which members
+ * The directory of an ensemble whose members live in one process. It says which ensemble this is, and which members
  * have taken part in it.
  *
  * <p>The file {@code ensemble} has one line: a format version, the cluster id, and the number of members. A member that
- * may have acknowledged something has left a file {@code started-N}: if its own directory is empty all the same, its
+ * may have acknowledged something has left a file {@code started-N}: if its own directory is empty nevertheless, its
  * data was lost. The directory is claimed by the first member that is started, and given up by {@link #close}.
  * Thread-safe; every method may block on the disk.
  */
@@ -110,7 +110,7 @@ public final class EnsembleDirectory implements Closeable {
      * Claims the directory, unless this object has done so, and returns the id of the cluster, creating it in an empty
      * directory.
      *
-     * @throws io.quorate.embedded.log.DataDirInUseException if somebody else has it
+     * @throws io.quorate.embedded.log.DataDirInUseException if another process or ensemble has claimed it
      * @throws EnsembleMismatchException if it describes another ensemble, or none though there are members; nothing was
      *     changed
      */

@@ -4,7 +4,7 @@ import io.quorate.embedded.log.Disk;
 import io.quorate.embedded.log.LogLimits;
 import java.io.IOException;
 
-/** Where an ensemble keeps its data: a directory of its own and one for each member. Thread-safe. */
+/** The directories of an ensemble: one of its own, and one for each member. Thread-safe. */
 public interface EnsembleDisks {
 
     /** Returns the directory that says whose the others are. */

@@ -247,8 +247,8 @@ public final class EnsembleLoop implements Runnable, Driving {
     }
 
     /**
-     * Nothing may end the loop's thread, or keep a caller that helps from its result: all members and sessions depend
-     * on it.
+     * No failure may end the loop's thread, or keep a caller that helps from its result: all members and sessions
+     * depend on it.
      */
     private void continueAfter(Throwable failure) {
         try {

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
  *
  * <p>Each follower reports its limit to the leader together with the room on its disk. The leader refuses writes that
  * would exceed the smallest limit, and reports that limit to all, so that each member can warn before writes are
- * refused. Since the limit is told and not stored, a leader that has just been elected knows the limit that the former
- * leader told it, and the limits of the members that follow it.
+ * refused. The limit is not stored: a new leader knows only the limit that the former leader reported, and the limits
+ * of the members that follow it.
  *
  * <p>Confined to the member's thread.
  */
@@ -26,7 +26,9 @@ final class HeapGuard {
     /** How much state this member can hold. */
     final long own;
 
-    /** The limits of other members: of all that have followed this one, or the smallest one as the leader told it. */
+    /**
+     * The limits of other members: of all that have followed this one, or the smallest one that the leader reported.
+     */
     private final Map<Integer, Long> others = new TreeMap<>();
 
     private PeerMessage.StateRoom smallest;

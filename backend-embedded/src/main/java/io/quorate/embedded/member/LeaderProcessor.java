@@ -28,8 +28,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The duties of a member that leads an epoch: it validates requests and proposes them, confirms rounds, and ends silent
- * sessions. Dropped with all it remembers when the leadership ends.
+ * Does the work of a member that leads an epoch: validates and proposes requests, confirms rounds, and ends silent
+ * sessions. The member discards it when the leadership ends.
  */
 final class LeaderProcessor {
 
@@ -42,7 +42,7 @@ final class LeaderProcessor {
     /** The time after which a round of the loop takes no further request of a ZooKeeper client. */
     private static final long PORT_SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    /** A leader that did not look for so many ticks cannot tell the silence of a session from its own deafness. */
+    /** A leader that did not run for so many ticks was paused, and cannot know whether a session was silent. */
     private static final int PAUSE_TICKS = 5;
 
     /** A request, and where it came from. The answer to a control names its id, which is 0 for all other requests. */
@@ -126,7 +126,7 @@ final class LeaderProcessor {
         return validator != null && !draining;
     }
 
-    /** Takes no more requests; who sent one, or waits for an answer, asks the next leader. */
+    /** Takes no more requests; a member that has sent one, or waits for an answer, asks the next leader. */
     void drain() {
         draining = true;
         requests.clear();
@@ -134,7 +134,7 @@ final class LeaderProcessor {
         requestBytes = 0;
     }
 
-    /** Whether all that was proposed is applied here. */
+    /** Returns whether this member has applied all its proposals. */
     boolean isDrained() {
         return member.peer().nextIndex() == member.applied() + 1;
     }
@@ -249,10 +249,11 @@ final class LeaderProcessor {
         requests.add(new Incoming(0, 0, new Request.CloseSession(session, true), 0));
     }
 
-    /** Does what was asked for since the last call; returns whether there was anything. */
+    /** Handles the requests since the last call; returns whether there were any. */
     boolean run() {
         noteHeard();
-        // Before it has applied what it found in the log, it does not know which sessions there are.
+        // Before the leader has applied the records that it found in the log, it does not know which sessions there
+        // are.
         Validator current = validator();
         if (current == null) {
             return false;
@@ -335,7 +336,7 @@ final class LeaderProcessor {
     // ---- proposals
 
     private @Nullable Validator validator() {
-        // The validator judges on the applied state and its own proposals: what was logged before must be applied.
+        // The validator decides on the applied state and its own proposals: earlier records must be applied.
         if (validator == null && isDrained()) {
             validator = new Validator(member.state(), member.settings.limits());
             member.state().sessions().forEach(this::opened);
@@ -441,7 +442,7 @@ final class LeaderProcessor {
                     new PeerMessage.Answered(
                             operation.session(), operation.operation(), answer.index(), answer.result()));
         } else if (incoming.controlId() != 0) {
-            // No transaction proves this answer. A leader that others have replaced may have judged on an old state.
+            // No transaction proves this answer. A leader that others have replaced may have decided on an old state.
             unproven.add(new Addressed<>(
                     incoming.connection(),
                     new PeerMessage.ControlAnswered(incoming.controlId(), answer.index(), answer.result())));
@@ -455,7 +456,7 @@ final class LeaderProcessor {
         expiry.opened(session.id(), timeout, monotonicNanos.getAsLong());
     }
 
-    /** Compares what a member has as the digest of its state with what the others have. */
+    /** Compares the digest of a member's state with those of the others. */
     void audit(int from, long index, long digest) {
         audit.report(from, index, digest);
     }

@@ -1,21 +1,21 @@
 package io.quorate.embedded.member;
 
-/** How far a member has come in its life. */
+/** The stage of a member between its start and its end. */
 public enum Lifecycle {
-    /** It reads its storage. */
+    /** The member reads its storage. */
     RECOVERING,
-    /** It takes part in its ensemble. */
+    /** The member takes part in its ensemble. */
     RUNNING,
-    /** It finishes what it has begun and hands over. */
+    /** The member finishes its pending work and hands over. */
     STOPPING,
-    /** It waits for its storage to close. */
+    /** The member waits for its storage to close. */
     CLOSING,
-    /** It has stopped. */
+    /** The member has stopped. */
     STOPPED,
-    /** It stopped by itself, because its storage failed or it found itself to be wrong. */
+    /** The member stopped by itself, because its storage failed or its state was wrong. */
     HALTED;
 
-    /** Returns whether it has ended. */
+    /** Returns whether the member has ended. */
     public boolean isOver() {
         return this == STOPPED || this == HALTED;
     }

@@ -19,11 +19,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * One member of an ensemble, for one life: from the recovery of its storage to its stop, its death or its halt.
+ * One incarnation of a member of an ensemble: from the recovery of its storage until it stops, is killed or halts.
  *
- * <p>All methods are called by one thread, which calls {@link #runOnce} as long as that returns true and again when the
- * wake-up was called, and {@link #tick} at the pace that its protocol's times are counted in. The package comment shows
- * the loop.
+ * <p>Confined to the member's thread. That thread calls {@link #runOnce} as long as it returns true, and again after
+ * each wake-up. It also calls {@link #tick} once per tick of the protocol. The package comment shows the loop.
  */
 public final class Member {
 
@@ -78,7 +77,7 @@ public final class Member {
         this.serving = new Serving(this, links, disk);
     }
 
-    /** Begins to recover; the member takes part as soon as that is done. */
+    /** Begins the recovery. The member takes part as soon as that is complete. */
     void start() {
         store.open(inbox);
     }
@@ -90,24 +89,23 @@ public final class Member {
         return settings.zab().self();
     }
 
-    /** Returns how far it has come. */
+    /** Returns the stage that the member has reached. */
     public Lifecycle lifecycle() {
         return lifecycle;
     }
 
-    /** Returns why it halted or could not start. */
+    /** Returns why the member halted or could not start. */
     public @Nullable Throwable failure() {
         return failure;
     }
 
-    /** Returns whether its life has ended and its storage is given up, so that another life may begin. */
+    /** Returns whether the member has ended and released its storage, so that the next incarnation may start. */
     public boolean isReleased() {
         return released;
     }
 
     /**
-     * Returns what an operator should do something about, although the member runs; one sentence or more for each
-     * cause.
+     * Returns the problems of the running member that need an operator, in one sentence or more for each cause.
      *
      * <p>Each alert is derived from its cause, so that it ends with it. Damaged files are the exception: an operator
      * should inspect them, so that this alert lasts as long as the member runs.
@@ -136,22 +134,22 @@ public final class Member {
                         + " the other members running");
     }
 
-    /** Returns how long its disk takes, if it has one. */
+    /** Returns the metrics of the member's disk, if it has one. */
     public Optional<DiskMetrics> diskMetrics() {
         return store.health().metrics();
     }
 
-    /** Returns whether it counts in quorums, as far as its storage says. */
+    /** Returns whether the member counts in quorums, according to its storage. */
     public boolean mayVote() {
         return voter;
     }
 
-    /** Returns the role it plays. */
+    /** Returns the member's role. */
     public RoleName role() {
         return peer().role();
     }
 
-    /** Returns the epoch it takes part in, 0 if none. */
+    /** Returns the epoch in which the member takes part, 0 if none. */
     public long epoch() {
         return peer().epoch();
     }
@@ -162,8 +160,7 @@ public final class Member {
     }
 
     /**
-     * Returns whether it takes part and reaches a quorum, so that it serves or may come to, should no other member
-     * come.
+     * Returns whether the member runs and reaches a quorum, so that it serves or can begin to without further members.
      */
     public boolean mayServe() {
         return lifecycle == Lifecycle.RUNNING
@@ -173,7 +170,7 @@ public final class Member {
                         > size / 2;
     }
 
-    /** Returns the members according to the state that it has applied. */
+    /** Returns the members according to the applied state. */
     public MemberList members() {
         return members;
     }
@@ -219,22 +216,22 @@ public final class Member {
         }
     }
 
-    /** Returns whether it leads and a write would be taken. */
+    /** Returns whether the member leads and would accept a write. */
     public boolean takesWrites() {
         return lifecycle == Lifecycle.RUNNING && serving.takesWrites();
     }
 
-    /** Returns the index of the last transaction that it has applied. */
+    /** Returns the index of the last transaction that the member has applied. */
     public long applied() {
         return replica.state().appliedIndex();
     }
 
-    /** Returns the index behind which its log begins; what came before is in its snapshot. */
+    /** Returns the index after which the member's log begins. Its snapshot contains the earlier records. */
     public long logBase() {
         return snapshots.logBase();
     }
 
-    /** Returns the index of the last record of its log, 0 if it holds nothing at all. */
+    /** Returns the index of the last record of the member's log, 0 if the member has no data. */
     public long logEnd() {
         return replica.tail().end();
     }
@@ -244,7 +241,7 @@ public final class Member {
         return peer().leader();
     }
 
-    /** Returns the members that it has a connection to. */
+    /** Returns the members that the member has a connection to. */
     public Set<Integer> connected() {
         return links.members();
     }
@@ -276,7 +273,7 @@ public final class Member {
         return heap.smallest().bytes();
     }
 
-    /** Returns its part in the protocol, for reading. */
+    /** Returns the member's protocol core, for reading. */
     public ZabPeer peer() {
         return protocol.peer();
     }
@@ -284,7 +281,7 @@ public final class Member {
     // ---- the sessions' side
 
     /**
-     * Returns what takes requests until the member stops serving.
+     * Returns the part that takes requests until the member stops serving.
      *
      * @throws IllegalStateException if the member does not serve
      */
@@ -297,7 +294,7 @@ public final class Member {
 
     // ---- stepping
 
-    /** Handles what has arrived; returns whether there was anything to do. */
+    /** Handles the waiting input; returns whether there was any. */
     public boolean runOnce() {
         if (lifecycle.isOver()) {
             return !released && inbox.drain();
@@ -327,7 +324,7 @@ public final class Member {
     }
 
     /**
-     * Does what {@link #runOnce()} does, and then sends to other processes everything that it has caused.
+     * Does what {@link #runOnce()} does, and then sends to other processes everything that the member has caused.
      *
      * @param beforeSending called before the messages are sent, which takes a while and should not delay results
      */
@@ -491,7 +488,10 @@ public final class Member {
 
     // ---- the end
 
-    /** Stops in good order: sessions move away, what was proposed is finished, a leader hands over its seat. */
+    /**
+     * Stops gracefully: sessions move to other members, and a leader commits its proposals and hands the leadership
+     * over.
+     */
     public void stop() {
         if (lifecycle == Lifecycle.RECOVERING) {
             close();
@@ -524,7 +524,7 @@ public final class Member {
         }
     }
 
-    /** Stops without a farewell, as if the process had died; what the storage has is finished all the same. */
+    /** Stops abruptly, as if the process had died. Pending writes still complete. */
     public void kill() {
         if (lifecycle == Lifecycle.RECOVERING || lifecycle == Lifecycle.RUNNING || lifecycle == Lifecycle.STOPPING) {
             close();
@@ -539,7 +539,7 @@ public final class Member {
 
     /** Stops for good, for a reason that an operator has to examine. */
     public void halt(String reason) {
-        // Without a failure there is no trace: where it was found out says nothing that the reason does not.
+        // Without an exception, log no stack trace: it would add nothing to the reason.
         log.error("member {} halts: {}", id(), reason, failure);
         halt(failure == null ? new IllegalStateException(printable(reason)) : failure);
     }

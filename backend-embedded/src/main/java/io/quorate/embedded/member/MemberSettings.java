@@ -6,7 +6,7 @@ import java.util.function.LongSupplier;
 import org.slf4j.ILoggerFactory;
 
 /**
- * The configuration and the surroundings of a member.
+ * The configuration and the environment of a member.
  *
  * @param zab the ensemble and the times of the protocol
  * @param limits what the state may grow to

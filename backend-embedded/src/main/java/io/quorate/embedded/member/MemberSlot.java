@@ -6,10 +6,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The place of a member in the ensemble of one process: what stays while lives of the member come and go. Confined to
- * the thread of the members.
- */
+/** Holds the parts of a member that outlast its incarnations, in the ensemble of one process. Confined to the loop. */
 public final class MemberSlot {
 
     private static final int INCARNATION_BITS = 20;
@@ -25,9 +22,9 @@ public final class MemberSlot {
      * Creates a slot without a running member.
      *
      * @param directory where the ensemble keeps its data, or {@code null} for in memory
-     * @param slowDiskNanos how long making records durable may take before it is told of; a leader leaves its seat at
+     * @param slowDiskNanos how long making records durable may take before the member warns; a leader steps down at
      *     three times as much
-     * @param driving what a storage's thread helps once it has told what is durable
+     * @param driving the loop that the storage's thread helps after it has reported durable records
      */
     public MemberSlot(int id, @Nullable EnsembleDirectory directory, long slowDiskNanos, Driving driving) {
         this.id = id;
@@ -41,17 +38,17 @@ public final class MemberSlot {
         return id;
     }
 
-    /** Returns the member of the current life. */
+    /** Returns the current incarnation of the member. */
     public Optional<Member> member() {
         return Optional.ofNullable(member);
     }
 
     /**
-     * Begins a new life of the member.
+     * Starts a new incarnation of the member.
      *
-     * @param network what connects it to the others
-     * @param storage what stands between the member and its storage
-     * @throws IllegalStateException if the member has not ended its life, or its storage is not released yet
+     * @param network connects the member to the others
+     * @param storage wraps the member's storage
+     * @throws IllegalStateException if the member has not ended, or its storage is not released yet
      */
     public void start(MemberSettings settings, Network network, UnaryOperator<MemberStore> storage, Runnable wakeUp) {
         Member present = member;
@@ -70,8 +67,8 @@ public final class MemberSlot {
     }
 
     /**
-     * A number for a disk that begins. It must differ from that of any other disk of the member, also if two machines
-     * were given the same time: so the life of the member, which is drawn at random where members have processes of
+     * Returns a number for a new disk. It must differ from that of any other disk of the member, also if two machines
+     * were given the same time: so the member's incarnation, which is drawn at random where members have processes of
      * their own, is a part of it.
      */
     private static long newDisk(MemberSettings settings) {

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Where a member keeps what must survive it, for one life of the member.
+ * The storage of one incarnation of a member, for the data that must outlast it.
  *
  * <p>Operations take effect in the order of the calls; no call blocks. One that finds no room waits for some, and those
  * behind it wait with it. None is ever dropped unless the storage fails, which it reports once, or is closed while it
@@ -46,13 +46,13 @@ public interface MemberStore {
      */
     record SnapshotPart(List<byte[]> chunks, long next, boolean isLast) {}
 
-    /** Receives what becomes of the operations, on any thread. */
+    /** Receives the results of the operations, on any thread. */
     interface Listener {
 
         /** The storage is open and was read. */
         void recovered(Recovered recovered);
 
-        /** An operation has ended, as the protocol is to be told. */
+        /** An operation has ended. The protocol must get this completion. */
         void completed(Event completion);
 
         /** The storage has failed; nothing else completes any more. */
@@ -61,7 +61,7 @@ public interface MemberStore {
         /** The part of a snapshot from {@link MemberStore#addToSnapshot} is written. */
         void snapshotPartWritten();
 
-        /** A snapshot that was to be kept was not, and will not be; nothing else changed. */
+        /** The store could not keep a snapshot, and has discarded it. Nothing else has changed. */
         void snapshotAbandoned();
 
         /** The storage is released. */
@@ -71,7 +71,7 @@ public interface MemberStore {
     /** Opens and recovers; ends with {@link Listener#recovered} or {@link Listener#failed}. */
     void open(Listener listener);
 
-    /** Tells where the storage stands once everything that was asked for before is done. */
+    /** Reports the state of the storage once all earlier operations are complete. */
     void settle(long generation);
 
     /** Appends records and makes them durable. */
@@ -129,7 +129,7 @@ public interface MemberStore {
         return Long.MAX_VALUE;
     }
 
-    /** Returns how well the storage does; any thread, at once. */
+    /** Returns the health of the storage. Any thread may call this, and it does not block. */
     default StoreHealth health() {
         return StoreHealth.GOOD;
     }
@@ -137,6 +137,6 @@ public interface MemberStore {
     /** Marks the stored data as invalid. The member ignores it at the next start. */
     default void invalidate(String reason) {}
 
-    /** Finishes what was asked for, then releases the storage and tells {@link Listener#closed}. */
+    /** Completes the pending operations, releases the storage, and calls {@link Listener#closed}. */
     void close();
 }

@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A disk that is only memory: it survives its member and not the process. Everything is done at once. Confined to the
- * thread of the member.
+ * A disk in memory, which survives its member but not the process. Each operation completes at once. Confined to the
+ * member's thread.
  */
 final class MemoryDisk implements MemberStore {
 

@@ -47,7 +47,7 @@ final class Outline {
         return roster;
     }
 
-    /** Tells which members and disks counted at the snapshot, before anything behind it is told. */
+    /** Sets the members and disks that counted at the snapshot. Call this before any later record is added. */
     void begunWith(Roster roster) {
         rosterAtBase = roster;
     }

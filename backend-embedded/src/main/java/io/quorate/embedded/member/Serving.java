@@ -130,7 +130,7 @@ public final class Serving {
     private long version;
     private long lastRequestId;
 
-    /** The index of the last list of members that another member has told this one. */
+    /** The index of the last list of members that another member has sent. */
     private long membersKnownAt;
 
     Serving(Member member, Links links, DiskGuard disk) {
@@ -143,7 +143,7 @@ public final class Serving {
         return epoch != 0;
     }
 
-    /** Has an observer called from now on, instead of any other. */
+    /** Sets the observer, and replaces any earlier one. */
     public void observe(Observer by) {
         observer = by;
     }
@@ -406,7 +406,7 @@ public final class Serving {
         }
     }
 
-    /** Tells another member who the members are, unless that has never changed. It may have been away. */
+    /** Sends the list of members to another member, unless it has never changed. That member may have been away. */
     void introduceMembers(long connection) {
         MemberList members = state().roster().members();
         if (!members.members().isEmpty()) {

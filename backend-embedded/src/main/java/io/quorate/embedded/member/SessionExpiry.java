@@ -9,16 +9,15 @@ import java.util.function.LongConsumer;
 /**
  * Finds the sessions that an established leader has not heard of for their timeout.
  *
- * <p>A leader that was paused, by a garbage collection for example, cannot tell the silence of a client from its own
- * deafness. A pause therefore counts as silence for a short time only, whatever its length. It still counts, so that a
- * leader that pauses again and again ends the sessions of dead clients. A leader that pauses for longer than the
- * election timeout, which is twice that short time, is replaced. So a session ends within two timeouts after the last
- * sign of life, or after the last change of leader if that was later: a new leader begins each timeout again, because
- * it does not know what the former one has heard.
+ * <p>A leader that was paused, by a garbage collection for example, cannot know whether a client was silent meanwhile.
+ * A pause therefore counts as silence for a short time only, whatever its length. It still counts, so that a leader
+ * that pauses again and again ends the sessions of dead clients. A leader that pauses for longer than the election
+ * timeout, which is twice that short time, is replaced. So a session ends within two timeouts after the last sign of
+ * life, or after the last change of leader if that was later: a new leader begins each timeout again, because it does
+ * not know what the former one has heard.
  *
- * <p>A sign of life only notes the time. A session is looked at when it would end had nothing been heard since it was
- * last looked at, so that idle time costs one look per session and timeout, however many there are. Confined to the
- * member's thread.
+ * <p>A sign of life only notes the time. A session is checked again only when its timeout since the last check ends, so
+ * that idle time costs one check per session and timeout. Confined to the member's thread.
  */
 final class SessionExpiry {
 
@@ -46,9 +45,9 @@ final class SessionExpiry {
     private long pausedNanos;
 
     /**
-     * Creates it without sessions.
+     * Creates a tracker without sessions.
      *
-     * @param pauseNanos a leader that did not look for longer than this was paused, and this much of a pause counts as
+     * @param pauseNanos a leader that did not run for longer than this was paused, and this much of a pause counts as
      *     silence
      */
     SessionExpiry(long pauseNanos, long nowNanos) {
@@ -94,7 +93,7 @@ final class SessionExpiry {
         }
     }
 
-    /** Names each session that was silent for more than its timeout, once. */
+    /** Reports each session that was silent for more than its timeout, once. */
     void look(long nowNanos, LongConsumer expired) {
         long now = listeningTime(nowNanos);
         for (Heard next = looks.peek(); next != null && now - next.lookAt > 0; next = looks.peek()) {
@@ -105,7 +104,7 @@ final class SessionExpiry {
         }
     }
 
-    /** Returns the time without the pauses. The first call after a pause finds out about it. */
+    /** Returns the time without the pauses. The first call after a pause detects it. */
     private long listeningTime(long nowNanos) {
         long since = nowNanos - lastLook;
         lastLook = nowNanos;

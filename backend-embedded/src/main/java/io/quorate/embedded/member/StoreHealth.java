@@ -4,7 +4,7 @@ import io.quorate.embedded.log.FreeSpace;
 import java.util.Optional;
 
 /**
- * How well a storage works, as long as it has not failed.
+ * The health of a storage that has not failed.
  *
  * @param space the free space as measured last
  * @param full whether an operation waits because it does not fit on the disk
@@ -28,7 +28,7 @@ public record StoreHealth(FreeSpace space, boolean full, boolean stalled, boolea
         return full || stalled;
     }
 
-    /** Returns what an operator should do something about. */
+    /** Returns the problems that need an operator. */
     Optional<String> alert(int member) {
         if (full) {
             return Optional.of(

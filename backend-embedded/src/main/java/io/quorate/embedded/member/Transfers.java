@@ -98,7 +98,9 @@ final class Transfers {
     private long ticks;
     private long observerSnapshotAt;
 
-    /** Creates it without transfers. A receiver that reads nothing for {@code timeoutTicks} loses its connection. */
+    /**
+     * Creates a sender without transfers. A receiver that reads nothing for {@code timeoutTicks} loses its connection.
+     */
     Transfers(
             Logger log,
             Links links,

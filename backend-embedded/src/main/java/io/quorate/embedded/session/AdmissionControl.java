@@ -20,7 +20,7 @@ final class AdmissionControl {
     /** Twice the tickets that a session may own, because the watch on a ticket ends a moment after the ticket. */
     static final int MAX_TICKET_WATCHES_PER_SESSION = 2 * TreeLimits.DEFAULT.ephemerals();
 
-    /** A number that is taken from a limited stock and given back. */
+    /** A limited amount, of which callers take a part and release it later. */
     static final class Quota {
         private final String what;
         private final long limit;
@@ -51,7 +51,7 @@ final class AdmissionControl {
     final Quota bytes;
     final Quota watches;
 
-    /** Creates it with nothing taken. {@code heap} bounds the bytes in flight and the watches of all sessions. */
+    /** Creates unused quotas. {@code heap} bounds the bytes in flight and the watches of all sessions. */
     AdmissionControl(HeapBudget heap) {
         this.bytes = new Quota("bytes of all sessions of a process may be in flight", heap.queueBytes());
         this.watches =
@@ -89,7 +89,7 @@ final class AdmissionControl {
             release(-1, 0);
         }
 
-        /** Operations that were admitted are over. */
+        /** Releases the quota of admitted operations that have ended. */
         void release(int count, long theirBytes) {
             ownOperations.release(count);
             operations.release(count);
@@ -106,7 +106,7 @@ final class AdmissionControl {
         }
     }
 
-    /** Takes one from each of two stocks, or nothing. */
+    /** Takes one from each of two quotas, or nothing. */
     private static void takeBoth(Quota own, Quota shared) {
         own.take(1);
         try {

@@ -42,8 +42,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * A session whose members run in this process: what callers see of it. Calls check their arguments and hand a command
- * over to the loop, in the order of the calls; what becomes of it is up to the {@link SessionCore}.
+ * The caller's side of a session whose members run in this process. Calls check their arguments and hand a command over
+ * to the loop, in the order of the calls; the {@link SessionCore} carries it out.
  */
 public final class ClientSession implements Session {
 
@@ -52,7 +52,7 @@ public final class ClientSession implements Session {
     /** No larger commit fits into a transaction. It is not sent, because the leader may have no heap to receive it. */
     private static final long MAX_REQUEST_BYTES = 2L * TreeLimits.HARD_TXN_BYTES;
 
-    /** A key of so few characters has less segments and bytes than it may, so that a ticket can be below it. */
+    /** A key of so few characters has fewer segments and bytes than it may, so that a ticket can be below it. */
     private static final int ALWAYS_HAS_ROOM = 2 * Key.MAX_DEPTH - 2;
 
     final EmbeddedBackend backend;
@@ -269,7 +269,7 @@ public final class ClientSession implements Session {
 
     QuorateException unknown() {
         return new OutcomeUnknownException(
-                "nobody knows whether the commit happened, because its reply was lost with session " + id
+                "it is unknown whether the commit happened, because its reply was lost with session " + id
                         + "; read before retrying",
                 null);
     }
@@ -278,7 +278,7 @@ public final class ClientSession implements Session {
         return closing || state.get().isTerminal();
     }
 
-    /** Returns why nothing can be done with it any more. */
+    /** Returns the failure for a call after the end of the session. */
     QuorateException over() {
         return state.get() == SessionState.EXPIRED ? new SessionExpiredException(id) : new SessionClosedException(id);
     }

@@ -94,7 +94,7 @@ final class ClientWatch implements Watch {
         try {
             listener.onEnd(cause);
         } catch (Throwable e) {
-            log.error("The listener of a watch on {} threw when it was told of the end", key, e);
+            log.error("The listener of a watch on {} threw when it was notified of the end", key, e);
         }
     }
 }

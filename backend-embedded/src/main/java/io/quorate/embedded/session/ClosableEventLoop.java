@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * The event loop of one session, as the front end drives it: what runs the tasks is the implementation's.
+ * The event loop of one session, as the front end drives it. The implementation decides which threads run the tasks.
  *
  * <p>An implementation does nothing on its own before the first task or timer, and holds nothing once it has ended.
  * Safe for use by many threads.
  */
 public interface ClosableEventLoop extends EventLoop {
 
-    /** Makes the event loops of one process. */
+    /** Creates the event loops of one process. */
     @FunctionalInterface
     interface Factory {
 
@@ -26,8 +26,8 @@ public interface ClosableEventLoop extends EventLoop {
         ClosableEventLoop open(String name);
 
         /**
-         * Runs code that offers tasks to many event loops. The threads that the event loops share wake after it,
-         * instead of once for each event loop.
+         * Runs code that offers tasks to many event loops. The shared threads wake once afterwards, instead of once for
+         * each event loop.
          */
         default void offerTogether(Runnable offers) {
             offers.run();
@@ -69,8 +69,8 @@ public interface ClosableEventLoop extends EventLoop {
     void finish(Runnable task);
 
     /**
-     * Returns whether the calling thread carries this event loop and will therefore do what the front end was given
-     * before it waits, so that no other thread needs to be woken for it.
+     * Returns whether the calling thread runs this event loop while it waits. It then also runs the front end's pending
+     * commands, so that no other thread needs to wake up.
      */
     default boolean willHelp() {
         return false;

@@ -169,7 +169,7 @@ public final class EmbeddedBackend implements Backend {
     }
 
     /**
-     * Has the loop answer a question.
+     * Lets the loop answer a question.
      *
      * @param question runs on the loop, and completes the answer there, now or later
      * @return completes on an event loop, because what depends on it may block; or exceptionally when this client is

@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
  */
 public interface EnsembleControls {
 
-    /** Runs something as the members do, one at a time, and returns its result. */
+    /** Runs a task on the loop, and returns its result. */
     <T> T onLoop(Supplier<T> task);
 
-    /** Runs something on the loop once a delay has passed. Called on the loop. */
+    /** Runs a task on the loop once a delay has passed. Called on the loop. */
     void after(Duration delay, Runnable task);
 
     /** Returns the members that run. */
@@ -34,8 +34,8 @@ public interface EnsembleControls {
     List<ClientSession> sessions();
 
     /**
-     * Decides what becomes of the messages of a client of the {@linkplain io.quorate.embedded.ZooKeeperPort ZooKeeper
-     * port}: whether it can connect, and get replies to writes.
+     * Interferes with the messages of a client of the {@linkplain io.quorate.embedded.ZooKeeperPort ZooKeeper port}:
+     * whether it can connect, and get replies to writes.
      *
      * @param session the session of the client
      * @param interference {@code null} for none any more

@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 import org.slf4j.ILoggerFactory;
 
 /**
- * The surroundings of an ensemble: its clocks, the network between its members, their storage, and the event loops of
+ * The environment of an ensemble: its clocks, the network between its members, their storage, and the event loops of
  * its sessions.
  *
  * <p>An ensemble asks for each of them when it needs it, and keeps the result. By default these are the clocks and the
@@ -34,30 +34,30 @@ public interface Environment {
         Environment around(Environment plain, EnsembleControls controls);
     }
 
-    /** Returns what connects the members; asked once. */
+    /** Returns the network between the members; asked once. */
     default Network network() {
         return new InMemoryNetwork();
     }
 
-    /** Returns the clock by which a member measures silence; asked for each life of the member. */
+    /** Returns the clock by which a member measures silence; asked for each incarnation. */
     default LongSupplier monotonicNanos(int member) {
         return System::nanoTime;
     }
 
-    /** Returns the clock by which a member dates what is created; asked for each life of the member. */
+    /** Returns the clock by which a member dates what is created; asked for each incarnation. */
     default LongSupplier wallMillis(int member) {
         return System::currentTimeMillis;
     }
 
     /**
      * Returns how large the heap may grow that a member shares with the other members of its process; asked for each
-     * life of the member.
+     * incarnation.
      */
     default long heapBytes(int member) {
         return Runtime.getRuntime().maxMemory();
     }
 
-    /** Returns what a member uses as its storage; asked for each life of the member. */
+    /** Returns what a member uses as its storage; asked for each incarnation. */
     default MemberStore storage(int member, MemberStore store) {
         return store;
     }
@@ -67,7 +67,7 @@ public interface Environment {
         return Ticker.system();
     }
 
-    /** Returns what makes the event loops of the sessions; asked once. */
+    /** Returns the factory of the sessions' event loops; asked once. */
     default ClosableEventLoop.Factory eventLoops(ClosableEventLoop.Factory eventLoops) {
         return eventLoops;
     }

@@ -4,10 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The results, watch batches and changes of state that the loop has for the event loop of one session, in their order.
+ * The results, watch batches and changes of state that the ensemble's loop passes to one session's event loop, in their
+ * order.
  *
- * <p>The event loop gets them when there are many, or at the next round of the loop. Otherwise an event loop whose
- * thread is faster than the loop would be woken for each of thousands of results. Confined to the loop.
+ * <p>The outbox passes them on when there are many, or at the next round of the ensemble's loop. Otherwise a thread
+ * that is faster than the ensemble would be woken for each of thousands of results. Confined to the loop.
  */
 final class EventLoopOutbox {
 

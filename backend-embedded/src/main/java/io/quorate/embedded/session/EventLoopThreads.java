@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The threads of the event loops of one process.
+ * The threads that the event loops of one process share.
  *
  * <p>An event loop has no thread of its own: a few threads run the tasks of those event loops that have some. A task
  * must not block, but one that does holds up its own event loop only: if an event loop has waited for a thread from one
@@ -29,8 +29,8 @@ public final class EventLoopThreads implements ClosableEventLoop.Factory {
     private static final int BACKLOG = 8;
 
     /**
-     * How many event loops a thread runs before it drives the loop, which then does what all their tasks have asked for
-     * as one batch.
+     * How many event loops a thread runs before it drives the ensemble's loop, which then handles the requests of all
+     * their tasks as one batch.
      */
     private static final int EVENT_LOOPS_PER_ROUND = 64;
 
@@ -49,8 +49,9 @@ public final class EventLoopThreads implements ClosableEventLoop.Factory {
     /**
      * Creates event loops without threads.
      *
-     * @param timers those of the event loops; the loop runs them
-     * @param loop what the waiting threads help; it is started with the first event loop at the latest
+     * @param timers the timers of the event loops, which the ensemble's loop runs
+     * @param loop the ensemble's loop, which waiting threads help; it is started with the first event loop at the
+     *     latest
      * @param parallelism how many threads run tasks, as long as none blocks
      */
     public EventLoopThreads(Timers timers, EnsembleLoop loop, int parallelism) {
@@ -61,7 +62,8 @@ public final class EventLoopThreads implements ClosableEventLoop.Factory {
 
     @Override
     public ClosableEventLoop open(String name) {
-        // The loop lets the time pass. Without it, an attempt to open a session before any member runs would never end.
+        // The ensemble's loop lets the time pass. Without it, an attempt to open a session before any member runs would
+        // never end.
         loop.start();
         return new SharedEventLoop(name, this);
     }
@@ -81,7 +83,10 @@ public final class EventLoopThreads implements ClosableEventLoop.Factory {
         }
     }
 
-    /** Adds a thread if an event loop has waited for one since the last call. The loop calls this at each tick. */
+    /**
+     * Adds a thread if an event loop has waited for one since the last call. The ensemble's loop calls this at each
+     * tick.
+     */
     public void tick() {
         lock.lock();
         try {
@@ -95,7 +100,7 @@ public final class EventLoopThreads implements ClosableEventLoop.Factory {
         }
     }
 
-    /** Has a thread run the tasks of an event loop, soon. */
+    /** Lets a thread run the tasks of an event loop soon. */
     void dispatch(SharedEventLoop eventLoop) {
         lock.lock();
         try {
@@ -105,7 +110,7 @@ public final class EventLoopThreads implements ClosableEventLoop.Factory {
                     && Thread.currentThread() instanceof Server server
                     && server.helping
                     && threads.contains(server)) {
-                // It comes for the event loop as soon as it is done with this round of the loop.
+                // This thread runs the event loop as soon as it has finished its round of the ensemble's loop.
                 return;
             }
             if (idle > 0) {
@@ -136,7 +141,7 @@ public final class EventLoopThreads implements ClosableEventLoop.Factory {
         }
     }
 
-    /** Runs tasks, and thereafter drives the loop that answers what they have asked for. */
+    /** Runs tasks, and then drives the ensemble's loop, which answers their requests. */
     private final class Server extends Thread {
         /** Touched by this thread only. */
         private boolean helping;

@@ -51,7 +51,7 @@ public final class FrontEnd {
      * @param members returns the members that run in this process
      * @param wakeUp wakes the loop
      * @param timers those of the sessions, which {@link #runOnce} runs, with the time of the sessions
-     * @param eventLoops makes the event loops of the sessions
+     * @param eventLoops creates the event loops of the sessions
      * @param random where passwords and ticket ids come from
      * @param connectionTimeout how long to wait for an ensemble that does not serve
      * @param heap bounds what all sessions together may ask for at a time
@@ -90,8 +90,8 @@ public final class FrontEnd {
     }
 
     /**
-     * Gives the loop a command of a session. The caller runs it itself if it carries the session's event loop. Any
-     * thread may call this.
+     * Gives the ensemble's loop a command of a session. The caller runs it itself if it runs the session's event loop.
+     * Any thread may call this.
      */
     void submit(ClosableEventLoop eventLoop, Runnable command) {
         commands.add(command);
@@ -115,7 +115,7 @@ public final class FrontEnd {
         for (Member member : running) {
             version += member.serving().version();
         }
-        // The version of each member only grows, but one that was started again begins anew.
+        // The version of each member only grows, but one that was started again begins at 0.
         if (version != seenVersion || !running.equals(seenMembers)) {
             seenVersion = version;
             seenMembers = running;
@@ -148,7 +148,7 @@ public final class FrontEnd {
         wakeUp.run();
     }
 
-    /** Hands the results so far over to the event loops. The loop calls this. */
+    /** Hands the results so far over to the event loops. The ensemble's loop calls this. */
     public void handOver() {
         if (outboxes.size() > 1) {
             eventLoops.offerTogether(() -> outboxes.forEach(EventLoopOutbox::handOver));
@@ -163,7 +163,7 @@ public final class FrontEnd {
         return timers.nanosToFirst(nowNanos);
     }
 
-    /** Runs a task on the loop after a delay. The loop calls this. */
+    /** Runs a task on the loop after a delay. The ensemble's loop calls this. */
     public void after(Duration delay, Runnable task) {
         Subscription unused = timers.schedule(Runnable::run, task, delay);
     }

@@ -2,9 +2,7 @@ package io.quorate.embedded.session;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/**
- * Decides what becomes of the messages between a session and its member. Tests supply one; other sessions have none.
- */
+/** Decides whether the messages between a session and its member arrive. Tests supply one; other sessions have none. */
 @FunctionalInterface
 public interface Interference {
 
@@ -20,17 +18,17 @@ public interface Interference {
         OTHER
     }
 
-    /** The fate of a message. */
+    /** The outcome of a message. */
     enum Delivery {
-        /** It arrives. */
+        /** The message arrives. */
         ARRIVES,
-        /** It is lost, and neither side notices. */
+        /** The message is lost, and neither side notices. */
         IS_LOST,
-        /** It is lost, and the session notices that the connection is broken. */
+        /** The message is lost, and the session notices that the connection is broken. */
         BREAKS_CONNECTION
     }
 
-    /** Returns what becomes of a message. The loop calls this. */
+    /** Returns the outcome of a message. The loop calls this. */
     Delivery deliveryOf(Message message);
 
     /** Returns an interference that breaks the connection at the next message of a kind, once. */

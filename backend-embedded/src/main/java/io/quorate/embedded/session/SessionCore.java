@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The life of a session: it connects the session to one member after another, renews it, and ends it. Confined to the
- * loop. States and results are published on the event loop.
+ * Runs a session: connects it to one member after another, renews it, and ends it. Confined to the loop. States and
+ * results are published on the event loop.
  *
  * <p>When the user closes a session, the operations in flight end first, then CLOSED is published, and only then are
  * the members asked to remove what the session owns.
@@ -159,9 +159,7 @@ final class SessionCore {
         }
     }
 
-    /**
-     * Runs a task on the event loop, or at once if the event loop has ended: the caller called while the session ended.
-     */
+    /** Runs a task on the event loop, or at once if the session and its event loop have ended meanwhile. */
     private void runOnEventLoop(Runnable task) {
         outbox.handOver();
         if (!session.eventLoop.offer(task)) {

@@ -198,7 +198,7 @@ final class SessionLink implements Serving.Client {
 
     /** Takes an operation that was admitted. */
     void add(SessionOperation<?> operation) {
-        // The client has been told that the session is closed as soon as nothing was left.
+        // The client was notified that the session is closed as soon as nothing was left.
         boolean isOver = core.ended || (core.closing && isEmpty());
         waiting.add(operation);
         if (isOver) {
@@ -237,8 +237,8 @@ final class SessionLink implements Serving.Client {
     }
 
     /**
-     * Forgets the waiting operations that nobody waits for any more. While no member serves the session, they would add
-     * up.
+     * Forgets the waiting operations that their callers have cancelled. While no member serves the session, they would
+     * add up.
      */
     void dropAbandoned() {
         waiting.removeIf(operation -> {

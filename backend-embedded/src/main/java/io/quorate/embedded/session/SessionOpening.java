@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The opening of a session. If the member that was asked stops serving, another one is asked, with the same password,
- * by which the leader finds the session should the first request have succeeded all the same.
+ * Opens a session. If the member that was asked stops serving, another one is asked, with the same password, by which
+ * the leader finds the session if the first request has succeeded after all.
  */
 final class SessionOpening {
 

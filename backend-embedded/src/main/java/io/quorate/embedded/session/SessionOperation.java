@@ -274,7 +274,7 @@ abstract class SessionOperation<T extends @Nullable Object> {
         /** For each queue the tickets ahead of the new one, as soon as the state shows the new ones. */
         private final List<List<QueueEntry>> ahead = new ArrayList<>(1);
 
-        /** The reason to give the tickets back: a listed queue has an entry of another program. */
+        /** The reason to release the tickets: a listed queue has an entry of another program. */
         private @Nullable CommitFailedException foreign;
 
         Enqueuing(

@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * An event loop whose tasks run on threads that wait for one of them, the <em>carriers</em>, or on
+ * An event loop whose tasks run on threads that wait for one of them, the <em>waiters</em>, or on
  * {@link EventLoopThreads} if there are none.
  *
  * <p>At most one thread runs tasks at a time. When a task arrives and no thread runs any, the event loop looks for one:
- * a carrier that has not parked yet will notice the task, a parked carrier is woken, and otherwise a thread of the
- * process gets the event loop. A carrier that leaves does the same if tasks remain.
+ * a waiter that has not parked yet will notice the task, a parked waiter is woken, and otherwise a thread of the
+ * process gets the event loop. A waiter that leaves does the same if tasks remain.
  */
 final class SharedEventLoop implements ClosableEventLoop {
 
@@ -45,12 +45,12 @@ final class SharedEventLoop implements ClosableEventLoop {
     private final CountDownLatch ended = new CountDownLatch(1);
     private final ReentrantLock lock = new ReentrantLock();
 
-    /** The threads of the carriers. */
+    /** The threads of the waiters. */
     private final Set<Thread> waiters = ConcurrentHashMap.newKeySet();
 
     private volatile @Nullable Thread runner;
 
-    /** Whether there are no tasks, for those who look without the lock. */
+    /** Whether there are no tasks, for threads that read it without the lock. */
     private volatile boolean idle = true;
 
     // Guarded by the lock.
@@ -168,7 +168,10 @@ final class SharedEventLoop implements ClosableEventLoop {
 
     // ---- running tasks
 
-    /** Runs what waits now, and has itself called again if more has come by then. Called by a thread of the process. */
+    /**
+     * Runs the waiting tasks, and dispatches the event loop again if more have arrived by then. Called by a thread of
+     * the process.
+     */
     void runWaiting() {
         ArrayDeque<Runnable> batch;
         lock.lock();
@@ -239,7 +242,7 @@ final class SharedEventLoop implements ClosableEventLoop {
         }
     }
 
-    // ---- carriers
+    // ---- waiters
 
     @Override
     public boolean willHelp() {

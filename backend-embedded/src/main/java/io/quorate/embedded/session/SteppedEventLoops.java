@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The event loops of a process without threads. The driver runs their tasks one by one, in the order in which they
- * arrived unless {@link #choose} says otherwise. Confined to the thread of the driver.
+ * arrived unless {@link #choose} says otherwise. Confined to the driver's thread.
  */
 public class SteppedEventLoops implements ClosableEventLoop.Factory {
 
@@ -24,8 +24,8 @@ public class SteppedEventLoops implements ClosableEventLoop.Factory {
     private final List<EventLoop> ready = new ArrayList<>();
 
     /**
-     * Creates no event loop yet; {@code onTask} runs when a task was handed over, {@code onTimer} when a timer is due
-     * before all others.
+     * Creates a factory without event loops. {@code onTask} runs when a task was handed over, {@code onTimer} when a
+     * timer is due before all others.
      */
     public SteppedEventLoops(Ticker ticker, Runnable onTask, Runnable onTimer) {
         this.onTask = onTask;
@@ -69,8 +69,8 @@ public class SteppedEventLoops implements ClosableEventLoop.Factory {
     }
 
     /**
-     * Returns which of the waiting tasks shows the event loop that is next, counted from 0. Those of one event loop
-     * keep their order all the same.
+     * Returns the position of the waiting task whose event loop runs next, counted from 0. The tasks of one event loop
+     * still keep their order.
      */
     protected int choose(int waiting) {
         return 0;

@@ -69,7 +69,7 @@ final class WatchGroup {
     }
 
     /**
-     * Begins to serve newcomers with the state as it is, of which the others have been told.
+     * Begins to serve new watches with the present state, which the other watches already have.
      *
      * @param wholeIfKnown this state, unless it has to be read
      */
@@ -79,7 +79,7 @@ final class WatchGroup {
         }
         List<WatchBatch.Change> whole =
                 wholeIfKnown == null ? new WatchView(namespace, place).bringTo(state) : wholeIfKnown;
-        // Where nothing is, it was so at revision 0 as well.
+        // An empty view was true at revision 0 as well.
         WatchBatch first = new WatchBatch(whole.isEmpty() ? 0 : state.appliedIndex(), true, false, whole);
         deliveries.toAll(first, List.copyOf(pendingConnections));
         served.addAll(pendingConnections);

@@ -41,7 +41,7 @@ final class WatchView {
         return known.isEmpty();
     }
 
-    /** Brings the view to a state, and returns what it lacked. */
+    /** Brings the view to a state, and returns the changes. */
     List<WatchBatch.Change> bringTo(StateMachine state) {
         List<WatchBatch.Change> changes = new ArrayList<>();
         if (scope == Watch.Scope.ENTRY) {
@@ -72,7 +72,9 @@ final class WatchView {
         return changes;
     }
 
-    /** Takes in what one transaction changed, with the state just as it left it, and returns what the view lacked. */
+    /**
+     * Applies the changes of one transaction, given the state right after it, and returns those that the view lacked.
+     */
     List<WatchBatch.Change> take(List<NodeChange> watched, StateMachine state) {
         List<WatchBatch.Change> changes = new ArrayList<>(watched.size());
         for (NodeChange change : watched) {

@@ -11,20 +11,20 @@ final class FrameException extends IOException {
 
     enum Reason {
         TOO_SHORT,
-        /** It claims more bytes than are allowed here. No memory was allocated. */
+        /** The frame claims more bytes than are allowed here. No memory was allocated. */
         TOO_LONG,
         TLS,
         CHECKSUM,
         VERSION,
         CLUSTER,
-        /** It does not come from the member at the other end, or comes from another run of that member. */
+        /** The frame does not come from the member at the other end, or comes from another run of that member. */
         SENDER,
         CONNECTION,
         UNKNOWN_TYPE,
-        /** Its content does not match its type. */
+        /** The frame's content does not match its type. */
         MALFORMED,
         MESSAGE_TOO_LONG,
-        /** It is valid, but not expected now. */
+        /** The frame is valid, but not expected now. */
         OUT_OF_PLACE
     }
 

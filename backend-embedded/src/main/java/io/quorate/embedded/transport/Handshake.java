@@ -166,7 +166,7 @@ final class Handshake {
             answer = readWelcome(welcome, hello, peer, mine, purpose);
         } catch (RefusedException e) {
             if (e.refusal() != Refusal.WRONG_TARGET) {
-                // The other end may have the wrong configuration, so tell its operator, too.
+                // The other end may have the wrong configuration, so notify its operator, too.
                 refuse(writer, e.refusal());
             }
             throw e;

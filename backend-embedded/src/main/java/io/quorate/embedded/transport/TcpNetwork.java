@@ -216,7 +216,7 @@ public final class TcpNetwork implements Network, Closeable {
             try {
                 warn("member {} cannot accept connections: {}", e);
             } catch (RuntimeException | Error again) {
-                // There is not even memory for the report. This thread must go on.
+                // There is not even memory for the report. This thread must continue.
             }
             LockSupport.parkNanos(PAUSE_NANOS);
         }

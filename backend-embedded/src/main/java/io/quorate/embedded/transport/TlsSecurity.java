@@ -48,7 +48,7 @@ public final class TlsSecurity implements PeerSecurity {
     private List<Object> stamp = List.of();
 
     /**
-     * Creates it without reading the files.
+     * Creates the security, and does not read the files yet.
      *
      * @param principals the names in the certificates of all members
      * @param self the member to which the files belong

@@ -35,10 +35,10 @@ public final class AccessList {
     /** The identity that has every permission for every node. No access list can name it. */
     public static final Identity SUPER_USER = new Identity("super", "");
 
-    /** Lets everybody do everything, and takes no memory. */
+    /** Lets every client do everything, and takes no memory. */
     public static final AccessList OPEN = new AccessList(List.of(new Grant(ALL, ANYONE)));
 
-    /** Lets everybody read. */
+    /** Lets every client read. */
     public static final AccessList READ_ONLY = new AccessList(List.of(new Grant(READ, ANYONE)));
 
     private static final String ADDRESS = "ip";

@@ -35,7 +35,7 @@ public sealed interface NodeChange {
             }
         }
 
-        /** Creates a node that is open to everybody. */
+        /** Creates a node that is open to every client. */
         public Created(String path, byte @Nullable [] data, NodeKind kind, long ttlMillis, boolean sequential) {
             this(path, data, kind, ttlMillis, sequential, AccessList.OPEN);
         }

@@ -13,7 +13,7 @@ final class PendingNode {
     final NodeKind kind;
     final long owner;
 
-    /** Whether it exists; if not, the other fields mean nothing. */
+    /** Whether the node exists; if not, the other fields mean nothing. */
     boolean exists = true;
 
     long mzxid;

@@ -22,7 +22,7 @@ public final class WatchRegistry {
     private static final class Group {
         final Set<RegisteredWatch> watchers = new LinkedHashSet<>();
 
-        /** Their changes in the current transaction. */
+        /** The changes for these watches in the current transaction. */
         final List<NodeChange> changes = new ArrayList<>();
     }
 

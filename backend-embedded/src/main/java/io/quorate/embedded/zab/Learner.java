@@ -9,20 +9,20 @@ package io.quorate.embedded.zab;
 final class Learner {
 
     enum Stage {
-        /** It sent FOLLOWERINFO ({@code cepochRecv}). */
+        /** The follower sent FOLLOWERINFO ({@code cepochRecv}). */
         CONNECTED,
-        /** It sent ACKEPOCH ({@code ackeRecv}). */
+        /** The follower sent ACKEPOCH ({@code ackeRecv}). */
         EPOCH_ACKED,
         /** The leader sent it the synchronization stream, and sends it every proposal since. */
         SYNCHRONIZING,
         /**
-         * It acknowledged the stream ({@code ackldRecv}). Once the epoch is established, it gets UPTODATE, commits and
-         * rounds.
+         * The follower acknowledged the stream ({@code ackldRecv}). Once the epoch is established, it gets UPTODATE,
+         * commits and rounds.
          */
         ACTIVE
     }
 
-    /** Its position in the member list. */
+    /** The follower's position in the member list. */
     final int member;
 
     final Message.FollowerInfo info;
@@ -55,7 +55,10 @@ final class Learner {
         return stage == Stage.ACTIVE;
     }
 
-    /** Returns whether it has committed an index by itself, because both it and the leader have acknowledged it. */
+    /**
+     * Returns whether the follower has committed an index by itself, because both it and the leader have acknowledged
+     * it.
+     */
     boolean hasCommitted(long index) {
         return Math.min(acknowledged, leaderAcknowledged) >= index;
     }

@@ -41,7 +41,7 @@ final class MemberChanges {
     /**
      * Returns whether a member may follow, and otherwise disconnects it.
      *
-     * @param established whether this member knows what is committed, so that it can tell who is not a member
+     * @param established whether this member knows what is committed, so that it knows which ids are no members
      */
     boolean mayFollow(int member, Message.FollowerInfo info, boolean established) {
         Roster roster = log.roster();

@@ -376,7 +376,7 @@ final class ClientConnection {
         schedule();
     }
 
-    /** Tells the client that its session does not exist any more. */
+    /** Notifies the client that its session does not exist any more. */
     private void reject(boolean withReadOnly) {
         replies.writeSession(0, 0, new byte[Txn.OpenSession.PASSWORD_BYTES], withReadOnly);
         finish();

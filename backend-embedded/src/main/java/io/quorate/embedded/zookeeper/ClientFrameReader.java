@@ -9,8 +9,8 @@ import java.util.List;
 /**
  * Cuts what a client sends into frames. Confined to the thread that reads.
  *
- * <p>A client may send a word of four letters instead of the first frame, which is returned as a frame of these
- * letters. Memory is taken only for bytes that have arrived.
+ * <p>A client may send a four-letter word instead of the first frame, which is returned as a frame of these letters.
+ * Memory is taken only for bytes that have arrived.
  */
 final class ClientFrameReader {
 
@@ -72,7 +72,7 @@ final class ClientFrameReader {
         return FRAME_BYTES + frame.capacity();
     }
 
-    /** Returns whether the client has sent a word of four letters. */
+    /** Returns whether the client has sent a four-letter word. */
     boolean hasReadWord() {
         return wordRead;
     }

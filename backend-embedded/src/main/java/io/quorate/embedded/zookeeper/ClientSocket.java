@@ -27,7 +27,7 @@ final class ClientSocket {
 
     private static final Logger log = EscapingLogger.of(ClientSocket.class);
 
-    /** How long a client may take to close the connection after it was told to. */
+    /** How long a client may take to close the connection after it was asked to. */
     private static final Duration LINGERING = Duration.ofSeconds(2);
 
     /** The most bytes of one write. The JDK copies all of them, even if the socket takes only a few. */
@@ -274,7 +274,7 @@ final class ClientSocket {
     }
 
     void refuse(MalformedDataException reason) {
-        // The cause tells a failed TLS handshake from a bad frame.
+        // The cause distinguishes a failed TLS handshake from a bad frame.
         resources
                 .limits()
                 .warn(

@@ -1,7 +1,7 @@
 package io.quorate.embedded.zookeeper;
 
 /**
- * The figures of a connection, for the words {@code cons} and {@code stat}.
+ * The metrics of a connection, for the words {@code cons} and {@code stat}.
  *
  * @param reading whether the port reads more requests from it
  * @param queued how many requests wait for their replies
@@ -10,7 +10,7 @@ package io.quorate.embedded.zookeeper;
 record ConnectionStatus(
         String address, int port, boolean reading, int queued, long session, int timeoutMillis, Traffic traffic) {
 
-    /** Returns a line in ZooKeeper's format, without the figures that the port does not measure. */
+    /** Returns a line in ZooKeeper's format, without the metrics that the port does not measure. */
     String line(boolean brief) {
         String host = address.indexOf(':') < 0 ? address : "[" + address + "]";
         StringBuilder line = new StringBuilder(" /" + host + ":" + port + "[" + (reading ? 1 : 0) + "](queued=" + queued

@@ -69,7 +69,7 @@ record FourLetterWords(MemberClients clients, ClientConnection caller) {
         return caller.identities().subtrees().isAll();
     }
 
-    /** Only a trusted caller learns the release of the JVM, which would tell an attacker its known flaws. */
+    /** Only a trusted caller learns the release of the JVM, which would show an attacker its known flaws. */
     private String environment() {
         Runtime.Version java = Runtime.version();
         String release = java.version().stream().map(String::valueOf).collect(Collectors.joining("."))

@@ -211,7 +211,7 @@ final class MemberClients implements Serving.Observer {
         }
     }
 
-    // ---- figures
+    // ---- metrics
 
     Traffic traffic() {
         return traffic;
@@ -248,7 +248,7 @@ final class MemberClients implements Serving.Observer {
         try {
             take(txn, index);
         } catch (RuntimeException | Error e) {
-            // The clients connect again and set their watches anew. The member must not be harmed.
+            // The clients connect again and set their watches again. The member must not be harmed.
             endAll();
             log.error("closed the connections of all ZooKeeper clients of member {} after a failure", id, e);
         }

@@ -25,7 +25,7 @@ final class PendingConnections<C> {
      * The limits of a port.
      *
      * @param silence the time until the first request
-     * @param connections the number of newcomers; if there are more, one of the address with the most leaves
+     * @param connections the number of pending connections; if there are more, one of the address with the most leaves
      * @param failures how many connections of one address may end without a request at once, and half as many each
      *     second
      */
@@ -64,7 +64,7 @@ final class PendingConnections<C> {
     private final Map<C, Arrival> arrivals = new LinkedHashMap<>();
     private final Map<String, Integer> failures = new HashMap<>();
 
-    /** Creates an empty set. {@code isSilent} tells whether a connection has sent no byte yet. */
+    /** Creates an empty set. {@code isSilent} returns whether a connection has sent no byte yet. */
     PendingConnections(Limits limits, Predicate<C> isSilent) {
         this.limits = limits;
         this.isSilent = isSilent;

@@ -23,11 +23,11 @@ final class WatchTable {
 
     /** How long a watch lasts and what it covers. A client may have one of each mode on the same path. */
     enum Mode {
-        /** Ends when it fires. */
+        /** The watch ends when it fires. */
         ONCE(1),
-        /** Lasts until it is removed. */
+        /** The watch lasts until it is removed. */
         PERSISTENT(2),
-        /** Lasts until it is removed, and covers everything below its path as well. */
+        /** The watch lasts until it is removed, and covers everything below its path as well. */
         RECURSIVE(4);
 
         private final int bit;

@@ -77,10 +77,10 @@ public final class DiskStage implements Stage {
             case "restore" -> List.of(words).subList(1, words.length).forEach(file -> disk.put(file, saved));
             // failing: the next fsync fails
             case "failing" -> failNextForce();
-            // reopen: the process dies and begins anew; close: in good order
+            // reopen: the process dies and starts again; close: in good order
             case "reopen" -> reopen(disk.afterProcessDeath());
             case "close" -> storage().close();
-            // power: the power is cut, in many ways; the script goes on with the worst
+            // power: the power is cut, in many ways; the script continues with the worst
             case "power" -> cutNow();
             // powercuts truncate 5: the power is cut at each effect of a command, in many ways
             case "powercuts" ->

@@ -36,7 +36,7 @@ class BacklogTest {
         assertThat(backlog.bytes()).isZero();
     }
 
-    /** The log was cut in between, so that indexes begin anew. */
+    /** The log was cut in between, so that indexes begin again. */
     @Test
     void completionOfAnEarlierRoleCoversNothingOfALaterOne() {
         append(1, 10, 1_000);

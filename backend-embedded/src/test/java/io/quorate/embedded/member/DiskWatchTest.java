@@ -6,7 +6,7 @@ import io.quorate.embedded.log.FileSizes;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** A disk that is slow is told of; one that takes three times as long, or does not come back at all, stalls. */
+/** A disk that is slow is reported; one that takes three times as long, or does not come back at all, stalls. */
 final class DiskWatchTest {
 
     private static final long LIMIT = TimeUnit.MILLISECONDS.toNanos(100);

@@ -19,7 +19,7 @@ public final class RecordedImage {
     private long disk;
     private final List<LogRecord> records = new ArrayList<>();
 
-    /** Returns an image that goes on from here by itself. */
+    /** Returns an image that continues from here by itself. */
     public RecordedImage copy() {
         RecordedImage copy = new RecordedImage();
         copy.promise = promise;

@@ -12,13 +12,13 @@ public enum RuntimeFlaw {
     INSTALLATION_REPORTED_EARLY,
     /** A failed force is taken for a successful one. */
     FAILED_FORCE_IGNORED,
-    /** A leader confirms rounds without asking anybody: a deposed one serves reads and renews sessions. */
+    /** A leader confirms rounds without asking the followers: a deposed one serves reads and renews sessions. */
     ROUND_CONFIRMED_AT_ONCE,
     /** A follower serves a linearizable read from the state as it is. */
     READ_INDEX_FORGOTTEN,
     /** An answer that is true at a later index is given at once. */
     ANSWER_AHEAD_OF_STATE,
-    /** A session is opened with the index of somebody else's transaction. */
+    /** A session is opened with the index of another session's transaction. */
     CONTROL_AT_WRONG_INDEX,
     /** A follower ends a session that it serves, as if it had been silent. */
     EXPIRY_BY_FOLLOWER,

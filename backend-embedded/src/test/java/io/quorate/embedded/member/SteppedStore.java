@@ -19,8 +19,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The real {@link DurableStore} on a simulated disk, for one life of a member: what it has taken is performed when
- * virtual time says so, in whole or, when the power is cut, up to any effect on the disk.
+ * The real {@link DurableStore} on a simulated disk, for one incarnation of a member: what it has taken is performed
+ * when virtual time says so, in whole or, when the power is cut, up to any effect on the disk.
  *
  * <p>Beside the disk it keeps a {@link RecordedImage}, and compares a recovery with it.
  */
@@ -118,12 +118,12 @@ public final class SteppedStore implements MemberStore {
     private boolean dead;
 
     /**
-     * Creates a store for one life of a member.
+     * Creates a store for one incarnation of a member.
      *
      * @param directory where the ensemble's disks are
      * @param disk the disk of the member in it
      * @param slowNanos how long a batch may take before the disk counts as slow
-     * @param incarnation gives the number of a new life of the disk
+     * @param incarnation gives the number of a new incarnation of the disk
      * @param interrupted what a change that was under way when the last life ended may have left, or {@code null}
      */
     public SteppedStore(
@@ -552,7 +552,7 @@ public final class SteppedStore implements MemberStore {
     }
 
     /**
-     * Ends this life of the store in the middle of what it does, which gets as far as some effects.
+     * Ends this incarnation of the store in the middle of what it does, which gets as far as some effects.
      *
      * @param effects how many effects of it happen at most
      * @return what it may have left
@@ -580,7 +580,7 @@ public final class SteppedStore implements MemberStore {
         return broken;
     }
 
-    /** Lets a store that its member has let go of come to its end at once, though nobody hears of it any more. */
+    /** Lets a store that its member has released end at once, without a report. */
     public void giveUp() {
         dead = true;
         while (!store.hasEnded()) {

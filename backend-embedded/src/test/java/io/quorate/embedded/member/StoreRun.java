@@ -30,8 +30,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Several lives of a {@link DurableStore} with many operations in its queue, on a disk that fills up, fails and loses
- * its power at any time.
+ * Several incarnations of a {@link DurableStore} with many operations in its queue, on a disk that fills up, fails and
+ * loses its power at any time.
  *
  * <p>The model is the list of points at which the log may end after a crash: the last one that was reported as durable,
  * and those that the operations after it lead to. The chain hash of a point stands for all records before it.

@@ -181,7 +181,7 @@ final class Flood implements AutoCloseable {
         }
     }
 
-    // ---- figures
+    // ---- metrics
 
     long attempts() {
         return attempts.get();

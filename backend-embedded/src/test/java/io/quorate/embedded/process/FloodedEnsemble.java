@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  *
  * <p>{@code FloodedEnsemble SECONDS [PER_SECOND [PORTS]]} floods the ports of all members, or of the first
  * {@code PORTS} members, with {@value #PER_SECOND} or the given number of connections per second in total. Meanwhile,
- * it kills and restarts a follower. It prints one line of figures, and exits with 1 if a member did not serve its
+ * it kills and restarts a follower. It prints one line of metrics, and exits with 1 if a member did not serve its
  * client during or after the flood, if the killed member did not return during the flood, or if the live heap of a
  * member grew by more than {@value #MAX_GROWTH_MIB} MiB.
  */

@@ -56,7 +56,7 @@ final class HeldChecks {
     }
 
     /**
-     * Checks that a candidate was told of complete terms, one after another, with increasing tokens. Returns the
+     * Checks that a candidate was notified of complete terms, one after another, with increasing tokens. Returns the
      * periods in which it led.
      */
     List<Held> checkTerms(String process, List<String> lines) {

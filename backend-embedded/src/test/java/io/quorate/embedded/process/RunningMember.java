@@ -19,7 +19,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** A started {@link MemberProcess} as seen by the harness: one life of a member. Safe for use by multiple threads. */
+/**
+ * A started {@link MemberProcess} as seen by the harness: one incarnation of a member. Safe for use by multiple
+ * threads.
+ */
 final class RunningMember {
 
     /** From this heap on, a member runs with the JVM's defaults, as in production. Smaller ones start faster. */

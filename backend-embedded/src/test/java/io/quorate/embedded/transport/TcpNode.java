@@ -87,7 +87,7 @@ final class TcpNode implements AutoCloseable {
                 settings.commands());
     }
 
-    /** Returns a book with some members at addresses that nobody uses. */
+    /** Returns a book with some members at addresses that no process uses. */
     static AddressBook book(int... ids) {
         Map<Integer, PeerAddress> addresses = new TreeMap<>();
         for (int id : ids) {

@@ -81,7 +81,7 @@ class MemberListTest {
     }
 
     /**
-     * This leader may need that member, and so never be established. Then nothing else would tell the operator what to
+     * This leader may need that member, and so never be established. Then nothing else would show the operator what to
      * do.
      */
     @Test

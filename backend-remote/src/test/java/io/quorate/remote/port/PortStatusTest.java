@@ -36,7 +36,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** The port reports measured figures, and says what it does not support. */
+/** The port reports measured metrics, and says what it does not support. */
 @Timeout(120)
 @Isolated("reads the log from the standard error stream")
 final class PortStatusTest {

@@ -52,7 +52,7 @@ final class RawConnection implements AutoCloseable {
         return new RawConnection(address, 0, 0, new byte[16]);
     }
 
-    /** Sends a word of four letters over a connection of its own, and returns the answer. */
+    /** Sends a four-letter word over a connection of its own, and returns the answer. */
     static String ask(String address, String word) throws IOException {
         int colon = address.lastIndexOf(':');
         try (Socket socket = new Socket(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)))) {

@@ -19,7 +19,7 @@ final class Conditions {
     }
 
     /**
-     * The result of a request that is repeated while the connection is lost under it. A client's state does not tell
+     * The result of a request that is repeated while the connection is lost under it. A client's state does not show
      * when that is over: it still says connected some time after the connection broke.
      */
     static <T> T onceConnected(Callable<T> request) {

@@ -25,7 +25,7 @@ final class EnsembleMember implements ServerNode {
         this.index = index;
     }
 
-    /** One life of the server, from a start to the next stop. */
+    /** One run of the server, from a start to the next stop. */
     private static final class Run extends QuorumPeerMain implements Runnable {
         private final QuorumPeerConfig config;
         private volatile @Nullable QuorumPeer peer;

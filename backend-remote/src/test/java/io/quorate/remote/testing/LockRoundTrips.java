@@ -21,7 +21,7 @@ final class LockRoundTrips {
         RELEASE,
         /** Acquire a free lock that was used before. */
         ACQUIRE,
-        /** Try in vain to acquire the lock without waiting, while the other client holds it. */
+        /** Fail to acquire the lock without waiting, while the other client holds it. */
         ACQUIRE_AT_ONCE_IN_VAIN,
         /** Begin to acquire the lock that the other client holds, until only waiting is left. */
         ENQUEUE,

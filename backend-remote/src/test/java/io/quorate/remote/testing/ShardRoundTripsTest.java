@@ -46,7 +46,7 @@ class ShardRoundTripsTest {
                     ofNew.writes(),
                     ofOld.requests(),
                     ofOld.writes());
-            // The new member joins, and stands for each shard. The old one gives each back. One of the two plans the
+            // The new member joins, and stands for each shard. The old one releases each. One of the two plans the
             // moves, a
             // tenth at a time: usually the old one, and on a busy machine sometimes the new one.
             assertThat(ofNew.writes()).isGreaterThan(MOVED);

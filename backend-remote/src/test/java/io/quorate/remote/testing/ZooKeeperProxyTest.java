@@ -79,7 +79,7 @@ class ZooKeeperProxyTest {
         client.close();
         proxy.close();
         if (servers.sessions().contains(session)) {
-            // The client was not connected, and so could not tell the server that it left.
+            // The client was not connected, and so could not notify the server that it left.
             servers.expireSession(session);
         }
         for (String path : servers.paths().descendingSet()) {

@@ -285,7 +285,7 @@ public final class ZooKeeperServers implements TestedServers, AutoCloseable {
         return nodes.get(index).address();
     }
 
-    /** The addresses the running servers have bound for their clients, as the sockets tell them. */
+    /** The addresses the running servers have bound for their clients, as the sockets report them. */
     List<InetSocketAddress> listeners() {
         return running()
                 .map(server -> server.getServerCnxnFactory().getLocalAddress())

@@ -139,7 +139,7 @@ public final class QuorateCommand implements Runnable {
         if (System.getProperty("org.slf4j.simpleLogger.defaultLogLevel") != null) {
             return;
         }
-        // Failures are told once, in words. The log of the ZooKeeper client would bury them.
+        // Failures are reported once, in words. The log of the ZooKeeper client would bury them.
         System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "off");
         if (parsed.hasSubcommand()
                 && SERVERS.contains(parsed.subcommand().commandSpec().name())) {

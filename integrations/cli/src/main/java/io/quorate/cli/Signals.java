@@ -152,7 +152,7 @@ final class Signals implements AutoCloseable {
         }
     }
 
-    /** Gives the signals back to the JVM. */
+    /** Returns the signals to the JVM. */
     @Override
     public synchronized void close() {
         NUMBERS.keySet().forEach(name -> handle(name, null));

@@ -32,7 +32,7 @@ final class CachedQuery<T> {
     private volatile @Nullable T known;
 
     /**
-     * Creates it without an answer.
+     * Creates a query without an answer.
      *
      * @param lifetime how old an answer may be before the next question asks the backend again
      */

@@ -26,7 +26,7 @@ final class OnDemandWatch<T> {
     private long asked;
     private boolean closed;
 
-    /** Creates it without a watcher, which the first question opens. */
+    /** Creates a closed watch. The first question opens it. */
     OnDemandWatch(Supplier<Watcher<SortedMap<String, T>>> opener) {
         this.opener = opener;
     }

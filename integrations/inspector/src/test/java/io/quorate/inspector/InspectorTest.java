@@ -439,7 +439,7 @@ final class InspectorTest {
         assertThat(get("api/rows?section=nonsense").statusCode()).isEqualTo(400);
     }
 
-    /** The libraries are those that their makers have published, so that everybody can compare them. */
+    /** The libraries are those that their makers have published, so that anyone can compare them. */
     @Test
     void librariesOfThePageAreUnchanged() throws Exception {
         assertThat(sha256("preact.mjs")).isEqualTo("948b322c19f2fe6f0e9a8ba7f893fe5336666f2c731809f108dcefe4f8b84911");

@@ -37,7 +37,7 @@ import java.util.stream.Collectors;
 
 /**
  * Records the events of clients in Micrometer registries. Set it as the {@linkplain io.quorate.Quorate.Builder#listener
- * listener} of one client, or of several, whose figures are then added up.
+ * listener} of one client, or of several, whose metrics are then added up.
  *
  * <p>The tag of a lock, a leadership or any other recipe is its family: {@code orders} for {@code orders/42}. Its
  * meters appear with the value 0 when the first event of the family arrives. After {@value #MAX_FAMILIES} families of

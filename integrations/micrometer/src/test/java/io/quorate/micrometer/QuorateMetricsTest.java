@@ -96,7 +96,7 @@ final class QuorateMetricsTest {
                 .toList();
     }
 
-    /** An alert can then tell no losses from no data. */
+    /** An alert can then distinguish no losses from no data. */
     @Test
     void metersOfAFamilyBeginWithZero() {
         metrics.onEvent(new LockEvent.Acquired("orders", 1, SECOND, 0));

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 /**
  * A backend and clients of it, for the contracts of recipes, and what is checked after each of their tests.
  *
- * <p>Tests with blocking calls are skipped on a backend in virtual time, where nobody could let time pass meanwhile.
+ * <p>Tests with blocking calls are skipped on a backend in virtual time, where no thread could let time pass meanwhile.
  */
 public abstract class RecipeContract implements BackendFixture.Factory {
 

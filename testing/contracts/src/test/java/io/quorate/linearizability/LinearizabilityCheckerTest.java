@@ -203,7 +203,7 @@ class LinearizabilityCheckerTest {
         }
     }
 
-    /** A coin that was tossed once, before anybody looked. */
+    /** A coin that was tossed once, before the first read. */
     private static final class Coin implements Model<Integer, String, Integer> {
         @Override
         public Integer initial() {

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MutatedHistoriesTest {
 
     private static final int CASES = 60;
-    /** Far above what any of these histories needs; whoever reaches it has lost the pruning of the search. */
+    /** Far above what any of these histories needs; a search that reaches it has lost the pruning of the search. */
     private static final long STEP_BOUND = 100_000;
 
     private final LinearizabilityChecker<Input, Output> checker =

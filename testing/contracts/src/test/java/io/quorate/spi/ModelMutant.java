@@ -237,7 +237,7 @@ enum ModelMutant {
     CANCELLED_OPEN_LEAVES_SESSION("ModelBackend.java", "session.close();", ""),
     /** An open waits for ever for a service that is down. */
     OPEN_WAITS_FOR_EVER("ModelBackend.java", "eventLoop.schedule(opening::giveUp, CONNECTION_TIMEOUT);", ""),
-    /** A commit that was cancelled before it was sent is sent all the same. */
+    /** A commit that was cancelled before it was sent is sent nevertheless. */
     CANCELLED_COMMIT_IS_SENT("ModelSession.java", "if (operation.canBeDropped()) {", "if (false) {"),
     /** An enqueue leaves its ticket if the caller completes its future in another way than by cancelling it. */
     ONLY_CANCEL_CLEANS_UP(

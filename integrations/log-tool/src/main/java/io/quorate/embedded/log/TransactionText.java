@@ -36,7 +36,7 @@ final class TransactionText {
             lines.add(Instant.ofEpochMilli(write.timeMillis()) + " session " + Long.toHexString(write.session())
                     + (write.changes().isEmpty() ? " changed nothing" : ""));
         } else if (txn instanceof Txn.Reap reap) {
-            lines.add(Instant.ofEpochMilli(reap.timeMillis()) + " removal of what nobody uses");
+            lines.add(Instant.ofEpochMilli(reap.timeMillis()) + " removal of unused nodes");
         }
         for (NodeChange change : txn.changes()) {
             lines.add("  " + verb(change) + " " + change.path());

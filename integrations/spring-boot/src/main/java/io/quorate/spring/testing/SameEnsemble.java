@@ -18,7 +18,7 @@ public final class SameEnsemble implements ApplicationContextInitializer<Generic
 
     private final EmbeddedEnsemble ensemble;
 
-    /** Creates it for the quorum of the context of a test with {@link AutoConfigureQuorate}. */
+    /** Creates an initializer for the quorum of a test's context, which has {@link AutoConfigureQuorate}. */
     public SameEnsemble(ApplicationContext first) {
         this.ensemble = first.getBean(TestEnsemble.class).ensemble();
     }

@@ -36,7 +36,7 @@ public final class QuorateLockRegistry implements LockRegistry<Lock> {
     private final Map<String, LockReference> locks = new ConcurrentHashMap<>();
     private final ReferenceQueue<Lock> unused = new ReferenceQueue<>();
 
-    /** How often its thread holds each lock. The keys keep these locks in the memory. */
+    /** How often the owning thread holds each lock. The keys keep these locks in the memory. */
     private final Map<Lock, Integer> holds = new ConcurrentHashMap<>();
 
     private static final class LockReference extends WeakReference<Lock> {

@@ -56,7 +56,7 @@ final class EventList<I, O> {
     /**
      * The calls before the first return: one of these operations has to be linearized next.
      *
-     * <p>Those that must take effect come first: an effect that nobody acknowledged is assumed only where nothing else
+     * <p>Those that must take effect come first: an effect that was not acknowledged is assumed only where nothing else
      * explains what was seen.
      */
     List<HistoryEvent<I, O>> candidates() {

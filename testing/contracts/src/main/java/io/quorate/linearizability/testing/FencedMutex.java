@@ -59,7 +59,7 @@ public final class FencedMutex {
     }
 
     /**
-     * Gives the mutex back; answered by {@link Released} or {@link NotHeld}.
+     * Releases the mutex; answered by {@link Released} or {@link NotHeld}.
      *
      * @param token the token of the acquisition that ends
      */

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class HistoryEvent<I, O> {
 
     final Operation<I, O> operation;
-    /** The number of the operation within its list, which tells apart operations that are equal. */
+    /** The number of the operation within its list, which distinguishes operations that are equal. */
     final int index;
     /** Whether the operation must take effect, may take effect once, or may take effect at will. */
     final Presence presence;

@@ -107,7 +107,7 @@ public final class HistoryRecorder<I, O> {
         }
 
         /**
-         * Records that nobody knows whether the operation takes effect, as after a timeout or a lost connection.
+         * Records that it is unknown whether the operation takes effect, as after a timeout or a lost connection.
          *
          * @throws IllegalStateException if the invocation is settled already
          */

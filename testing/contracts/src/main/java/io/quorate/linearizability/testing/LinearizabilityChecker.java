@@ -13,7 +13,7 @@ import java.util.List;
  *
  * <p>The problem is NP-complete. In practice the effort follows from the number of operations that overlap on one
  * object: some two hundred operations with up to eight at a time and a few unknown ones take milliseconds. A step limit
- * bounds the rest; whoever reaches it gets {@link Verdict#UNKNOWN}.
+ * bounds the rest; a search that reaches it ends with {@link Verdict#UNKNOWN}.
  *
  * <p>Immutable and thread-safe, if the model is.
  *

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The algorithm is that of Wing and Gong, "Testing and Verifying Concurrent Objects" (1993), with the memo of Lowe,
  * "Testing for Linearizability" (2017), section 4: linearize one of the operations that were called before the first
- * return of any other, take its events out of the list, go on with the rest, and put them back where that leads
+ * return of any other, take its events out of the list, continue with the rest, and put them back where that leads
  * nowhere. A pair of the operations linearized and the state reached is entered once, since a second visit could only
  * fail again.
  */
@@ -75,7 +75,7 @@ final class LinearizationSearch<S, I, O> {
             linearized.clear(call.index);
             return;
         }
-        // A read that fits and tells nothing new can be moved here from wherever else it would fit: no alternative is
+        // A read that fits and shows nothing new can be moved here from wherever else it would fit: no alternative is
         // better.
         if (model.isReadOnly(call.operation.input()) && next.equals(frame.states)) {
             frame.dropAlternatives();

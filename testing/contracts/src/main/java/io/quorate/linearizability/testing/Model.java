@@ -6,7 +6,7 @@ import java.util.Set;
  * The sequential specification of an object: which outputs it may give, one operation after another.
  *
  * <p>A model is a pure function. States are immutable values with {@code equals} and {@code hashCode}; a state may
- * stand for several states of the object, and a step may lead to several states, where a history does not tell
+ * stand for several states of the object, and a step may lead to several states, where a history does not show
  * everything (the revision of a write whose reply was lost, for example).
  *
  * @param <S> a state of the object
@@ -25,7 +25,7 @@ public interface Model<S, I, O> {
     Set<S> step(S state, I input, O output);
 
     /**
-     * The states that may follow if {@code input} takes effect and nobody sees the output; empty if it would change
+     * The states that may follow if {@code input} takes effect and its output is unknown; empty if it would change
      * nothing.
      *
      * <p>That the operation never takes effect need not be said: the checker tries it anyway.

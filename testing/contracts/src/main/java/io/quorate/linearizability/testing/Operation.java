@@ -34,7 +34,7 @@ public record Operation<I, O>(int client, long callTime, long returnTime, I inpu
         return new Operation<>(client, callTime, returnTime, input, new Outcome.Returned<>(output));
     }
 
-    /** An operation of which nobody knows whether and when it takes effect. */
+    /** An operation of which it is unknown whether and when it takes effect. */
     public static <I, O> Operation<I, O> unknown(int client, long callTime, I input) {
         return new Operation<>(client, callTime, NEVER, input, new Outcome.Unknown<>());
     }

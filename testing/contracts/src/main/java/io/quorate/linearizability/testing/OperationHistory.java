@@ -54,7 +54,7 @@ public final class OperationHistory<I, O> {
         return operations.size();
     }
 
-    /** The histories of the independent objects that {@code key} tells apart, in the order of their first calls. */
+    /** The histories of the independent objects that {@code key} distinguishes, in the order of their first calls. */
     Map<Object, OperationHistory<I, O>> partition(Function<? super I, Object> key) {
         Map<Object, List<Operation<I, O>>> parts = new LinkedHashMap<>();
         for (Operation<I, O> operation : operations) {

@@ -4,8 +4,8 @@ package io.quorate.linearizability.testing;
  * The outcome of one operation, as far as the client knows it.
  *
  * <p>The three cases differ in what a checker may conclude, and mixing them up is the usual way to obtain a checker
- * that cries wolf or sleeps: a timeout is {@link Unknown}, never {@link Failed}; a refusal that tells something about
- * the object ("the key exists") is an output like any other and thus {@link Returned}.
+ * that raises false alarms or misses violations: a timeout is {@link Unknown}, never {@link Failed}; a refusal that
+ * shows something about the object ("the key exists") is an output like any other and thus {@link Returned}.
  *
  * @param <O> the output of an operation
  */
@@ -31,7 +31,7 @@ public sealed interface Outcome<O> {
         }
     }
 
-    /** The operation certainly had no effect and tells nothing about the object, as a request that was never sent. */
+    /** The operation certainly had no effect and shows nothing about the object, as a request that was never sent. */
     record Failed<O>() implements Outcome<O> {
         @Override
         public String toString() {

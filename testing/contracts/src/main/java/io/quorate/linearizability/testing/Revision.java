@@ -1,7 +1,7 @@
 package io.quorate.linearizability.testing;
 
 /**
- * A revision or token, as far as a history tells: one number, or bounds on the number of a write whose reply was lost.
+ * A revision or token, as far as a history shows: one number, or bounds on the number of a write whose reply was lost.
  *
  * <p>Two places of one state that carry the same non-zero {@code id} mean the same unknown number; a larger id is a
  * later write and so a larger number.

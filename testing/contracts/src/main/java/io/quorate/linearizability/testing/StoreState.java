@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of a {@link VersionedStore} and the revision of its last write, as far as a history tells.
+ * The entries of a {@link VersionedStore} and the revision of its last write, as far as a history shows.
  *
  * @param entries the entries by key
  * @param last the revision of the last write, also if it removed an entry
@@ -73,7 +73,7 @@ record StoreState(SortedMap<String, Entry> entries, Revision last) {
         return possible(new StoreState(bounded.entries, Revision.exactly(bound)));
     }
 
-    /** The revision of a write at the end of this state that nobody knows. */
+    /** The unknown revision of a write at the end of this state. */
     Revision unknownNext() {
         int newest = revisions().mapToInt(Revision::id).max().orElse(0);
         return last.unknownSuccessor(newest + 1);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
  *
  * <ol>
  *   <li>Commits are linearizable, atomic, and durable once acknowledged; failure names the first guard or operation in
- *       the way; revisions mean the same to everybody.
+ *       the way; revisions mean the same to all clients.
  *   <li>A latest read sees all that was acknowledged to anyone; any read never goes backwards within a session; a
  *       session reads its own writes.
  *   <li>Operations of one session on one key apply in issue order, and many may be in flight.

@@ -200,12 +200,12 @@ public interface BackendFixture extends AutoCloseable {
         throw lacks(Fault.LOSE_REQUEST);
     }
 
-    /** Kills the leader of the ensemble without a farewell; it comes back, or does not, as the ensemble pleases. */
+    /** Kills the leader of the ensemble abruptly; the fixture may or may not restart it. */
     default void killLeader() {
         throw lacks(Fault.KILL_LEADER);
     }
 
-    /** Stops the whole service without a farewell; what was acknowledged stays on its disks. */
+    /** Stops the whole service abruptly; what was acknowledged stays on its disks. */
     default void stopService() {
         throw lacks(Fault.STOP_SERVICE);
     }
@@ -224,14 +224,14 @@ public interface BackendFixture extends AutoCloseable {
         throw lacks(Fault.RESTORE_BACKUP);
     }
 
-    /** Stops the client of the session for a while, as a garbage collection does; other clients go on. */
+    /** Stops the client of the session for a while, as a garbage collection does; other clients continue. */
     default void pause(Session session, Duration duration) {
         throw lacks(Fault.PAUSE);
     }
 
     /**
-     * Deletes an entry and all below it, whoever owns it, with a tool that knows nothing of sessions, as an operator
-     * would.
+     * Deletes an entry and all below it, regardless of its owner, with a tool that knows nothing of sessions, as an
+     * operator would.
      *
      * @param key relative to {@link #namespace()}
      */

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Commits: all or nothing, in one order for everybody, and honest about what was in the way. */
+/** Commits: all or nothing, in one order for all clients, and a failure names its cause. */
 interface CommitContract extends ContractWorld {
 
     @Test

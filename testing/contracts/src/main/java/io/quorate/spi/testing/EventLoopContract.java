@@ -250,7 +250,7 @@ interface EventLoopContract extends ContractWorld {
             closing.complete(end);
         });
         await(await(closing));
-        // When the state is told is the backend's to choose, as long as that is before anybody else can see the end.
+        // The backend chooses when it reports the state, but must do so before any other client can see the end.
         assertThat(seen)
                 .containsExactlyInAnyOrder("task", "state", "task of the state listener", "end")
                 .containsSubsequence("state", "task of the state listener")

@@ -195,7 +195,7 @@ public final class ModelService {
         }
     }
 
-    /** Deletes an entry and everything below it in one commit, whoever owns it. */
+    /** Deletes an entry and everything below it in one commit, regardless of its owner. */
     public void deleteRaw(Key key) {
         time.note("operator deletes " + key);
         ModelState.Draft draft = state().draft();
@@ -368,7 +368,9 @@ public final class ModelService {
         return failure == null ? "done" : failure.getClass().getSimpleName();
     }
 
-    /** Makes a state the current one, tells those who watch what it changed, and looks after emptied queues. */
+    /**
+     * Makes a state the current one, notifies the watches of its changes, and schedules the removal of empty queues.
+     */
     void publish(ModelState next) {
         ModelState previous = state();
         history.add(next);
@@ -450,7 +452,7 @@ public final class ModelService {
         }
     }
 
-    /** Tells the service that a connection is broken, so that it forgets the watches that were served through it. */
+    /** Notifies the service that a connection is broken, so that it forgets the watches that were served through it. */
     void onBroken(ModelConnection connection) {
         for (SessionRecord session : sessions.values()) {
             if (session.connection == connection) {

@@ -302,7 +302,7 @@ final class ModelSession implements Session, ModelLink.Owner {
             return kind != Kind.READ;
         }
 
-        /** Whether nobody waits for it and it is enough not to send it. */
+        /** Returns whether the caller has cancelled the operation, and it is enough not to send it. */
         boolean canBeDropped() {
             return future.isDone() && !wasSent() && kind != Kind.DEQUEUE && kind != Kind.CLOSE;
         }
@@ -542,7 +542,7 @@ final class ModelSession implements Session, ModelLink.Owner {
 
     private QuorateException unknown(Pending<?> operation) {
         return new OutcomeUnknownException(
-                "nobody knows whether this happened, because the reply was lost with the session: " + operation.what
+                "it is unknown whether this happened, because the reply was lost with the session: " + operation.what
                         + "; read before retrying",
                 null);
     }

@@ -17,7 +17,7 @@ public final class OneThread implements Executor {
 
     private final ThreadPoolExecutor pool;
 
-    /** Creates it; the thread begins with the first task. */
+    /** Creates an executor. Its thread begins with the first task. */
     public OneThread() {
         this.pool = new ThreadPoolExecutor(1, 1, 100, TimeUnit.MILLISECONDS, new LinkedBlockingQueue<>(), task -> {
             Thread thread = new Thread(task, "the only callback thread");

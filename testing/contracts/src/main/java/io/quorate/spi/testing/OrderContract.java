@@ -15,7 +15,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Order: operations of one session on one key apply in the order in which they were issued, and nobody has to wait. */
+/**
+ * Order: operations of one session on one key apply in the order in which they were issued, and no caller has to wait.
+ */
 interface OrderContract extends ContractWorld {
 
     int IN_FLIGHT = 100;

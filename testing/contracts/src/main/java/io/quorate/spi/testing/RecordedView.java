@@ -38,7 +38,7 @@ final class RecordedView implements WatchListener {
     private final List<QuorateException> ends = new ArrayList<>();
     private final List<String> violations = new ArrayList<>();
 
-    /** @param onEventLoop tells whether the caller is on the event loop on which batches are due */
+    /** @param onEventLoop returns whether the caller is on the event loop on which batches are due */
     RecordedView(BooleanSupplier onEventLoop) {
         this.onEventLoop = onEventLoop;
     }

@@ -9,6 +9,6 @@ package io.quorate.spi.testing;
  */
 public record ServiceState(int sessions, int sessionEntries, int watches) {
 
-    /** The state of a service that nobody uses. */
+    /** The state of an unused service. */
     public static final ServiceState NOTHING = new ServiceState(0, 0, 0);
 }

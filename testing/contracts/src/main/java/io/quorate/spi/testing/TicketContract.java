@@ -27,7 +27,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Tickets: one total order for ever, and nothing left of an enqueue that nobody waits for. */
+/** Tickets: one total order for ever, and nothing left of a cancelled enqueue. */
 interface TicketContract extends ContractWorld {
 
     // ------------------------------------------------------------ order
@@ -297,7 +297,7 @@ interface TicketContract extends ContractWorld {
         eventually(() -> view.places().equals(List.of(stays.place())), "the ticket of the closed session is gone");
     }
 
-    // ------------------------------------------------------------ giving a ticket back
+    // ------------------------------------------------------------ releasing a ticket
 
     @Test
     @Guarantee(8)

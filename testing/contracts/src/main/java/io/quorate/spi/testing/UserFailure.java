@@ -9,7 +9,7 @@ public enum UserFailure {
     /** A checked exception that no signature announces. */
     CHECKED;
 
-    /** Throws it. */
+    /** Throws the failure. */
     public void raise() {
         String message = "user code throws this on purpose";
         throw UserFailure.<RuntimeException>unchecked(

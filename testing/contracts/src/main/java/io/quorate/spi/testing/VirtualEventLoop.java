@@ -10,7 +10,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.RejectedExecutionException;
 
-/** A scheduler whose tasks run one at a time, in order, as events of a {@link VirtualTime}. */
+/** An event loop whose tasks run one at a time, in order, as events of a {@link VirtualTime}. */
 public final class VirtualEventLoop implements EventLoop {
 
     private final VirtualTime time;

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * they were added. Stepping the world takes the first event, moves the clock to its instant and runs it. All randomness
  * comes from one seed, so the same seed and the same calls give the same {@link #trace()}, line by line.
  *
- * <p>A world with a jitter delays every event by a random time up to that jitter, to explore interleavings. EventLoops
- * keep their order all the same.
+ * <p>A world with a jitter delays every event by a random time up to that jitter, to explore interleavings. The tasks
+ * of each event loop still keep their order.
  *
  * <p>It belongs to the thread that created it, and refuses all others.
  */
@@ -121,7 +121,7 @@ public final class VirtualTime {
         };
     }
 
-    /** Makes an event loop: a scheduler whose tasks run one at a time in this world. */
+    /** Creates an event loop whose tasks run one at a time in this world. */
     public VirtualEventLoop newEventLoop(String name) {
         return new VirtualEventLoop(this, name);
     }

@@ -264,7 +264,7 @@ interface WatchContract extends ContractWorld {
         eventually(() -> view.revision() >= last, "the gap is closed");
         assertThat(view.entries().values())
                 .containsExactlyElementsOf(await(writer.snapshot(PARENT)).entries());
-        // The member that serves the watcher now may itself lag behind; what comes later is told as ever.
+        // The member that serves the watcher now may itself lag behind; later changes are reported as usual.
         List<WatchBatch> since = view.batches().subList(before, view.batches().size());
         assertThat(since.get(0).gap()).isTrue();
         assertThat(since).noneMatch(WatchBatch::initial);

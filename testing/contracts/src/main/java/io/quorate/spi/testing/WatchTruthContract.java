@@ -117,8 +117,8 @@ interface WatchTruthContract extends ContractWorld {
         }
 
         /**
-         * Writes once more and returns the revision. A view must come to it, but need not come to that of a deletion
-         * just after a creation, which together change nothing.
+         * Writes again and returns the revision. A view must come to it, but need not come to that of a deletion just
+         * after a creation, which together change nothing.
          */
         CompletableFuture<Long> finish() {
             Key key = PARENT.child("last");

@@ -295,7 +295,7 @@ public final class ArchitectureRules {
                 .arePublic()
                 .should()
                 .beFinal()
-                .because("whoever sees a field may write it: make it final or private");
+                .because("any code that sees a field may write it: make it final or private");
     }
 
     /** Returns the rule that static fields are assigned once. */
