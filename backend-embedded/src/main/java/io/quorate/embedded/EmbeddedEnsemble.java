@@ -48,7 +48,7 @@ import org.slf4j.Logger;
  *
  * <p>One daemon thread drives all members; each durable member has another one for its disk. A few more run the event
  * loops of the sessions, as long as no blocked caller does. Nothing is started before {@link #start()} or the first
- * session. Safe for use by many threads.
+ * session. Thread-safe.
  */
 public final class EmbeddedEnsemble implements AutoCloseable {
 

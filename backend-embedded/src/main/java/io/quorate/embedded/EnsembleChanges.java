@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
- * Checks requested changes of an ensemble's members, and waits for them. Safe for use by many threads.
+ * Checks requested changes of an ensemble's members, and waits for them. Thread-safe.
  *
  * @param log gets each request, with its requester and its result
  * @param eventLoops opens an event loop for each change, or fails if the member is closed

@@ -51,8 +51,7 @@ import org.slf4j.Logger;
  *
  * <p>The member has a daemon thread for itself and one for its disk, one that accepts connections, one for each member
  * with a smaller id that it connects to, and two for each connection, and one for all ZooKeeper clients; their names
- * begin with {@code quorate-}. Nothing is started before {@link #start()} or the first session. Safe for use by many
- * threads.
+ * begin with {@code quorate-}. Nothing is started before {@link #start()} or the first session. Thread-safe.
  */
 public final class EnsembleMember implements AutoCloseable {
 

@@ -52,7 +52,7 @@ import org.slf4j.Logger;
  * <p>An ensemble in one process is a host of all its members. A member that reaches the others over TCP is a host of
  * one. The two differ in their network and their {@link Supervisor}.
  *
- * <p>Constructing a host starts nothing. Safe for use by many threads.
+ * <p>Constructing a host starts nothing. Thread-safe.
  */
 final class Host implements ServedEnsemble {
 
@@ -101,7 +101,7 @@ final class Host implements ServedEnsemble {
     private final Set<EmbeddedBackend> clients = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean started = new AtomicBoolean();
     private final AtomicBoolean closed = new AtomicBoolean();
-    /** The paused members, with the tasks that wait for the end of each pause. Confined to the loop. */
+    /** The paused members, with the tasks that wait for the end of each pause. Confined to the ensemble's loop. */
     private final Map<Integer, List<Runnable>> paused = new HashMap<>();
 
     private volatile List<Member> running = List.of();

@@ -21,7 +21,7 @@ import java.util.TreeSet;
  *
  * <p>It connects like a member, with the configuration of one. It asks that member first, and then the others. Each
  * call opens a connection and closes it. If the configuration has the identity of the member that is added, the
- * ensemble records that. Safe for use by many threads.
+ * ensemble records that. Thread-safe.
  */
 public final class RemoteMember {
 

@@ -44,7 +44,7 @@ final class WarmUp {
             write(session, "/after");
             return true;
         } catch (RuntimeException | Error e) {
-            log.debug("the warm-up of a change of leaders failed", e);
+            log.debug("the warm-up failover failed", e);
             return false;
         }
     }

@@ -53,7 +53,7 @@ final class DiskFaultTest {
     }
 
     @Test
-    void failedFsyncEndsAFollowerForGoodAndHurtsNobody() {
+    void failedFsyncHaltsOnlyItsFollower() {
         try (DurableEnsemble ensemble = ensemble(3).start()) {
             ensemble.write("a", "1");
             int follower = ensemble.follower();
@@ -156,7 +156,7 @@ final class DiskFaultTest {
             ensemble.write("b", "1");
             setUsable(ensemble, 0);
             ensemble.eventually(() -> isRefused(ensemble), "writes are refused");
-            assertThat(ensemble.read("b")).as("reads go on").contains("1");
+            assertThat(ensemble.read("b")).as("reads continue").contains("1");
             assertThatThrownBy(() -> DurableEnsemble.await(ensemble.session().enqueue(Key.of("/q"), "x", null)))
                     .matches(BackendUnavailableException.Reason.STORAGE_FULL::isReasonOf, "STORAGE_FULL")
                     .hasMessageContaining("free space");
@@ -226,7 +226,7 @@ final class DiskFaultTest {
                         .alert()
                         .filter(text -> text.contains(alert))
                         .isPresent(),
-                "the alert is told");
+                "the alert is reported");
     }
 
     private static void awaitAnotherLeader(DurableEnsemble ensemble, int leader) {
@@ -284,7 +284,7 @@ final class DiskFaultTest {
             ensemble.write("b", "2");
             ensemble.stop(other);
             ensemble.eventually(() -> isRefused(ensemble), "two members, one of them without room, take no writes");
-            assertThat(ensemble.read("b")).as("reads go on").contains("2");
+            assertThat(ensemble.read("b")).as("reads continue").contains("2");
             ensemble.start(other);
             ensemble.eventually(() -> isWritten(ensemble, "a", "3"), "writes are taken again");
             awaitLooking(ensemble, aside, "stands aside");
@@ -331,7 +331,7 @@ final class DiskFaultTest {
             int leader = ensemble.leader();
             ensemble.disk(leader).fill();
             for (int i = 0; i < 20; i++) {
-                ensemble.eventually(() -> isWritten(ensemble, "a", "x".repeat(3_000)), "writes go on");
+                ensemble.eventually(() -> isWritten(ensemble, "a", "x".repeat(3_000)), "writes continue");
             }
             awaitLooking(ensemble, leader, "the disk is full");
             assertThat(ensemble.leader()).isNotEqualTo(leader);
@@ -356,7 +356,7 @@ final class DiskFaultTest {
                     .create(Key.of("/b"), Bytes.utf8("x".repeat(20_000)))
                     .build());
             awaitAlert(ensemble, 1, "full");
-            assertThat(ensemble.read("a")).as("reads go on").contains("1");
+            assertThat(ensemble.read("a")).as("reads continue").contains("1");
             ensemble.eventually(() -> isRefused(others.remove()), "further writes are refused");
             assertThat(pending).isNotDone();
             ensemble.disk(1).healAll();
@@ -392,7 +392,7 @@ final class DiskFaultTest {
     }
 
     @Test
-    void snapshotWithoutRoomIsGivenUpAndTheMemberGoesOn() {
+    void memberContinuesAfterASnapshotWithoutRoom() {
         try (DurableEnsemble ensemble = DurableEnsemble.withSnapshots(parent.resolve("ensemble"), 1, 5)) {
             ensemble.start();
             ensemble.write("a", "1");
@@ -411,7 +411,7 @@ final class DiskFaultTest {
             ensemble.disk(leader).stall();
             ensemble.write("a", "2");
             awaitAnotherLeader(ensemble, leader);
-            ensemble.eventually(() -> ensemble.status(leader).alert().isPresent(), "the alert is told");
+            ensemble.eventually(() -> ensemble.status(leader).alert().isPresent(), "the alert is reported");
             ensemble.write("a", "3");
             ensemble.disk(leader).healAll();
             ensemble.commonDigest();
@@ -440,7 +440,7 @@ final class DiskFaultTest {
     }
 
     @Test
-    void stalledFollowerDelaysNobody() {
+    void stalledFollowerDelaysNoClient() {
         try (DurableEnsemble ensemble =
                 DurableEnsemble.patient(parent.resolve("ensemble"), 3).start()) {
             ensemble.write("a", "1");

@@ -79,7 +79,7 @@ final class DivergenceTest {
     }
 
     @Test
-    void followerThatDivergedStopsAndIsSetAsideAndTheOthersGoOn() throws IOException {
+    void divergedFollowerHaltsAndTheOthersContinue() throws IOException {
         try (DurableEnsemble ensemble = ensemble().start()) {
             int follower = ensemble.follower();
             diverge(ensemble, follower).forEach(DurableEnsemble::await);
@@ -106,13 +106,13 @@ final class DivergenceTest {
                             .alert()
                             .filter(alert -> alert.contains("the disk stalls") && alert.contains("QUARANTINED"))
                             .isPresent(),
-                    "both are told");
+                    "both are notified");
             ensemble.disk(follower).healAll();
         }
     }
 
     @Test
-    void leaderThatDivergedStopsAndIsSetAsideAndItsFollowersGoOn() throws IOException {
+    void divergedLeaderHaltsAndItsFollowersContinue() throws IOException {
         try (DurableEnsemble ensemble = ensemble().start()) {
             int leader = ensemble.leader();
             diverge(ensemble, leader).forEach(DurableEnsemble::await);

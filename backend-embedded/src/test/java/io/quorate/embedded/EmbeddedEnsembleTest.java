@@ -223,7 +223,7 @@ class EmbeddedEnsembleTest {
 
     /** A ticket that stayed would keep all others waiting. */
     @Test
-    void ticketIsGivenBackWhileOtherOperationsAreRefused() {
+    void ticketIsReleasedWhileOtherOperationsAreRefused() {
         ensemble.start();
         ClientSession session = (ClientSession) open();
         Writers.await(session.commit(Commit.builder().create(KEY, null).build()));

@@ -160,7 +160,7 @@ final class EmbeddedUriTest {
     }
 
     @Test
-    void secondOwnerOfADirectoryIsToldToShareTheEnsemble() {
+    void secondOwnerOfADirectoryIsAdvisedToShareTheEnsemble() {
         try (Backend first = backend();
                 Backend second = backend()) {
             Session session = DurableEnsemble.await(first.open(OPTIONS));

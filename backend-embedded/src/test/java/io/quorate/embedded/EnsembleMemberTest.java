@@ -194,7 +194,7 @@ class EnsembleMemberTest {
      * know. These two are a quorum of three, and must not become one.
      */
     @Test
-    void oldDiskOfAReplacedMachineMakesNoQuorumAndIsToldWhy() throws Exception {
+    void oldDiskOfAReplacedMachineMakesNoQuorumAndReportsWhy() throws Exception {
         try (MemberTrio trio = new MemberTrio(directory, 3).begin()) {
             try (Session session = session(trio.member(1))) {
                 CommitResult unused = put(session, KEY, "old");
@@ -252,7 +252,7 @@ class EnsembleMemberTest {
      * Gives one member another configuration than the others, until its status says what is wrong; then the right one
      * again.
      */
-    private void assertToldOfMistake(UnaryOperator<MemberOptions> mistake, String what) throws Exception {
+    private void assertMistakeIsReported(UnaryOperator<MemberOptions> mistake, String what) throws Exception {
         try (MemberTrio trio = new MemberTrio(directory.resolve(what.replace(' ', '-')), 3).begin()) {
             trio.stop(3);
             EnsembleMember wrong = trio.start(mistake.apply(trio.config(3)));
@@ -269,8 +269,8 @@ class EnsembleMemberTest {
     }
 
     @Test
-    void memberWithAnotherKeyIsToldSoByItsStatus() throws Exception {
-        assertToldOfMistake(
+    void statusReportsThatTheMemberHasAnotherKey() throws Exception {
+        assertMistakeIsReported(
                 config -> MemberOptions.builder(
                                 config.cluster(), 3, config.members(), config.directory(), MemberTrio.key(8))
                         .build(),
@@ -278,8 +278,8 @@ class EnsembleMemberTest {
     }
 
     @Test
-    void memberWithAnotherListIsToldSoByItsStatus() throws Exception {
-        assertToldOfMistake(
+    void statusReportsThatTheMemberHasAnotherList() throws Exception {
+        assertMistakeIsReported(
                 config -> {
                     Map<Integer, String> five = new TreeMap<>(config.members());
                     five.put(4, "127.0.0.1:1");
@@ -314,7 +314,7 @@ class EnsembleMemberTest {
 
     /** The others connect to member 1, and not the other way round. */
     @Test
-    void memberThatTheOthersDialIsToldOfItsMistakeToo() throws Exception {
+    void memberThatTheOthersDialReportsItsMistakeToo() throws Exception {
         try (MemberTrio trio = new MemberTrio(directory, 3).begin()) {
             trio.stop(1);
             EnsembleMember wrong = trio.start(MemberOptions.builder(
@@ -633,7 +633,7 @@ class EnsembleMemberTest {
     }
 
     @Test
-    void memberThatCannotGoOnStartingIsClosed() throws Exception {
+    void memberThatCannotFinishItsStartIsClosed() throws Exception {
         try (MemberTrio trio = new MemberTrio(directory, 3)) {
             EnsembleMember member = made(trio.config(1), task -> {
                 throw new OutOfMemoryError("no thread is made");

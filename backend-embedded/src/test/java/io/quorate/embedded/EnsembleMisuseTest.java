@@ -115,7 +115,7 @@ final class EnsembleMisuseTest {
 
     @Test
     @Timeout(30)
-    void sessionThatIsAskedForInVainDoesNotHoldUpTheEndOfItsEnsemble() {
+    void pendingSessionDoesNotDelayTheEndOfItsEnsemble() {
         EnsembleOptions config = EnsembleOptions.builder(1)
                 .connectionTimeout(Duration.ofHours(1))
                 .build();
@@ -172,7 +172,7 @@ final class EnsembleMisuseTest {
     }
 
     @Test
-    void ensembleWithoutAQuorumServesNothingAndGoesOnOnceThereIsOne() {
+    void ensembleServesOnlyWhileItHasAQuorum() {
         EnsembleOptions config = EnsembleOptions.builder(3)
                 .connectionTimeout(Duration.ofSeconds(1))
                 .build();
@@ -287,7 +287,7 @@ final class EnsembleMisuseTest {
     }
 
     @Test
-    void diskThatFailsIsToldApartFromOneThatMayNotBeUsed() {
+    void failingDiskIsDistinguishedFromAnInaccessibleOne() {
         DataDirectoryException failed = refusal(new IOException("Input/output error"));
         assertThat(failed.reason()).isEqualTo(DataDirectoryException.Reason.FAILED);
         assertThat(failed).hasMessageContaining("Input/output error");

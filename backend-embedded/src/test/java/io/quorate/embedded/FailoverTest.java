@@ -41,7 +41,7 @@ class FailoverTest {
 
     private static void goOn(Writers writers) {
         int before = writers.written();
-        eventually("the clients go on", () -> writers.written() >= before + ENOUGH);
+        eventually("the clients continue", () -> writers.written() >= before + ENOUGH);
     }
 
     private void awaitAllServing() {

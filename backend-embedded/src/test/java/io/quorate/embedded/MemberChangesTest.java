@@ -210,7 +210,7 @@ class MemberChangesTest {
 
     /** The others may not have the new member in their configurations. */
     @Test
-    void nameInTheCertificateOfANewMemberIsTold() {
+    void nameInTheCertificateOfANewMemberIsPassedOn() {
         Path file = directory.resolve("unused.pem");
         MemberOptions config = MemberOptions.builder(
                         "c",

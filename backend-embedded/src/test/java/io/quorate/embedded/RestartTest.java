@@ -54,8 +54,8 @@ final class RestartTest {
                     .as("its session came back in time")
                     .isPresent();
             assertThat(session.state()).isEqualTo(SessionState.CONNECTED);
-            ensemble.write("a", "goes on");
-            assertThat(ensemble.read("a")).contains("goes on");
+            ensemble.write("a", "continues");
+            assertThat(ensemble.read("a")).contains("continues");
         }
     }
 

@@ -124,7 +124,7 @@ class SlowFollowerTest {
     }
 
     @Test
-    void leaderKeepsBoundedMuchForAFollowerThatTakesNothingGoesOnAndBringsItBack() throws Exception {
+    void leaderBoundsItsQueueForAStuckFollowerAndResyncsIt() throws Exception {
         List<Integer> ports = FreePorts.find(3);
         try (ProxyNetwork proxies = new ProxyNetwork(ports)) {
             begin(proxies, ports);

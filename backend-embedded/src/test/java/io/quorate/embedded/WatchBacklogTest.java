@@ -147,7 +147,7 @@ final class WatchBacklogTest {
     }
 
     @Test
-    void deletionsAreToldInTheirOrderWhicheverWatchesTheyAreFor() throws InterruptedException {
+    void deletionsAreReportedInOrderAcrossWatches() throws InterruptedException {
         create();
         Key first = TOP.child("first");
         Key second = TOP.child("second");

@@ -16,8 +16,8 @@ import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the requests of one session to ZooKeeper. Called on the event loop; replies arrive on the event loop, in the
- * order of the server.
+ * Sends the requests of one session to ZooKeeper. Confined to the event loop, where the replies arrive in the order of
+ * the server.
  *
  * <p>ZooKeeper's client delivers replies and watch events on one thread, in the order in which the server sent them.
  * Each is passed to the event loop as it arrives, which keeps the order. A reply reaches its operation only if the

@@ -196,7 +196,7 @@ class BackendRoundTripsTest {
     }
 
     @Test
-    void ticketIsGivenBackInOneRoundTrip() throws Exception {
+    void ticketIsReleasedInOneRoundTrip() throws Exception {
         Ticket ticket = fixture.await(session.enqueue(QUEUE, "x", null));
         assertCost(cost(() -> session.dequeue(ticket)), 1, 1);
     }

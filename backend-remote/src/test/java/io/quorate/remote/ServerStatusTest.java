@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class ServerStatusTest {
 
     @Test
-    void answerTellsRoleEpochLatencyAndConnections() {
+    void answerReportsRoleEpochLatencyAndConnections() {
         Member member = ServerStatus.parse("one:2181", """
                 Zookeeper version: 3.9.5
                 Latency min/avg/max: 0/1.5/9
@@ -27,7 +27,7 @@ class ServerStatusTest {
     }
 
     @Test
-    void figuresThatAPortHasNotMeasuredAreUnknown() {
+    void metricsThatAPortHasNotMeasuredAreUnknown() {
         String answer = """
                 Zookeeper version: 3.9.7-quorate, built on 01/01/2026 00:00 GMT
                 Latency min/avg/max: 0/0.0/0

@@ -143,7 +143,7 @@ final class ZooKeeperOperatorTest {
     }
 
     @Test
-    void locksGoOnAfterAnOperatorDeletedTheNodesOfTheAdapter() throws Exception {
+    void locksWorkAfterAnOperatorDeletedTheAdaptersNodes() throws Exception {
         Quorate client = quorate(backend(config("deleted")), "a");
         LockLease before = client.lock("one").acquire(Duration.ofSeconds(10));
         Session session = await(client.session());

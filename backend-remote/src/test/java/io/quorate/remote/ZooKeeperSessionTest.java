@@ -492,7 +492,7 @@ class ZooKeeperSessionTest {
     }
 
     @Test
-    void describeTellsModeAndLatency() {
+    void describeReportsModeAndLatency() {
         BackendView view = await(backend.describe());
         assertThat(view.available()).isTrue();
         assertThat(view.leader()).hasValueSatisfying(member -> {

@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A coordination service, seen through sessions.
  *
- * <p>Implementations are safe for use by many threads. Creating a backend starts nothing; threads and connections begin
- * with the first {@link #open(SessionOptions)} and end with {@link #close()}.
+ * <p>Implementations are thread-safe. Creating a backend starts nothing; threads and connections begin with the first
+ * {@link #open(SessionOptions)} and end with {@link #close()}.
  */
 public interface Backend extends AutoCloseable {
 

@@ -4,7 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** An open file of a {@link Disk}. Only one thread at a time may use it. */
+/** An open file of a {@link Disk}. Not thread-safe. */
 public interface DiskFile extends Closeable {
 
     /** Reads bytes from {@code offset} until the buffer is full or the file ends. Returns the number of bytes read. */

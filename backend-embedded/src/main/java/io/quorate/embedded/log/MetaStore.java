@@ -56,7 +56,7 @@ final class MetaStore {
         }
     }
 
-    /** Makes a new value durable, and then current. */
+    /** Creates a new value durable, and then current. */
     void write(Meta meta) throws IOException {
         Meta next = meta.next();
         ByteBuffer sector = next.encode();

@@ -11,7 +11,7 @@ import java.util.Arrays;
  * returning a byte of a damaged block, or the end of the stream if the digest of the whole content is wrong. Do not
  * rely on the content before that.
  *
- * <p>Only one thread at a time may use it. It need not be the storage thread.
+ * <p>Not thread-safe. It need not be the storage thread.
  */
 public final class SnapshotFileReader extends InputStream {
     private final String name;

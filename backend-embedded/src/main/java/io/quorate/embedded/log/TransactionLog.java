@@ -10,7 +10,7 @@ import java.util.List;
 /**
  * A member's history: consecutive records from {@link #firstIndex} to {@link #end}, durable up to {@link #durable}.
  *
- * <p>Only the storage thread may use it. Most methods may block on the disk. {@link #append} and {@link #sync} are
+ * <p>Confined to the storage's thread. Most methods may block on the disk. {@link #append} and {@link #sync} are
  * separate calls, so that one fsync serves several appends.
  */
 public final class TransactionLog {

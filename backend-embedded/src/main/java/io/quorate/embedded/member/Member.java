@@ -241,7 +241,7 @@ public final class Member {
         return peer().leader();
     }
 
-    /** Returns the members that the member has a connection to. */
+    /** Returns the members to which this member is connected. */
     public Set<Integer> connected() {
         return links.members();
     }
@@ -324,7 +324,7 @@ public final class Member {
     }
 
     /**
-     * Does what {@link #runOnce()} does, and then sends to other processes everything that the member has caused.
+     * Does what {@link #runOnce()} does, and then sends to other processes all messages that this has caused.
      *
      * @param beforeSending called before the messages are sent, which takes a while and should not delay results
      */

@@ -6,7 +6,10 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Holds the parts of a member that outlast its incarnations, in the ensemble of one process. Confined to the loop. */
+/**
+ * Holds the parts of a member that outlast its incarnations, in the ensemble of one process. Confined to the ensemble's
+ * loop.
+ */
 public final class MemberSlot {
 
     private static final int INCARNATION_BITS = 20;

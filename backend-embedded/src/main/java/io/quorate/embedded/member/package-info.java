@@ -7,14 +7,15 @@
  *
  * <pre>{@code
  * runOnce():
- *     results of the storage           -> events for the protocol; recovery, installed snapshots and failures are handled at once
- *     messages of other members        -> events for the protocol; other messages wait until it has handled the earlier ones
- *     one step of the protocol         -> Protocol sends, stores and applies what the step asks for;
- *                                         applying reports to watches first, then to the session that sent the request
- *     requests of the sessions         -> leave for the leader in their order
- *     requests to this leader          -> are validated and proposed as one batch, and confirmed by one round
+ *     results of the storage     -> events for the protocol; recovery, installed snapshots and failures are
+ *                                   handled at once
+ *     messages of other members  -> events for the protocol; other messages wait until it has handled those
+ *     one step of the protocol   -> Protocol sends, stores and applies what the step asks for;
+ *                                   applying reports to watches first, then to the session that sent the request
+ *     requests of the sessions   -> leave for the leader in their order
+ *     requests to this leader    -> are validated and proposed as one batch, and confirmed by one round
  * runInBackground():
- *     a piece of a snapshot            -> if one is being written or due
+ *     a piece of a snapshot      -> if one is being written or due
  * tick():
  *     one tick for the protocol, the silent sessions and the disk, then runOnce()
  * }</pre>
@@ -22,12 +23,12 @@
  * <p>The units:
  *
  * <ul>
- *   <li>{@code Inbox} takes events from other threads. No other class here is touched by them.
+ *   <li>{@code Inbox} takes events from other threads. Those threads use no other class here.
  *   <li>{@code Links} holds the connections, and receives what arrives on them.
  *   <li>{@code Protocol} steps the core and carries out its effects, with {@code Transfers} for members that lag, and
  *       {@code SnapshotReceiver} if this one does. {@code Replica} holds the state, and {@code Snapshots} saves it.
- *   <li>{@code Serving} serves the sessions of this member and, at the leader, uses {@code Leadership} for all members.
- *       Both forget everything when the epoch ends.
+ *   <li>{@code Serving} serves the sessions of this member and, at the leader, uses {@code LeaderProcessor} for all
+ *       members. Both forget everything when the epoch ends.
  *   <li>{@code MemberStore} holds the log and the snapshots. It has two implementations, in memory and on a disk.
  * </ul>
  *

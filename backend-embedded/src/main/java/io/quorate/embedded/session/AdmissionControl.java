@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Limits what all sessions of a process have in flight, so that callers cannot exhaust the memory. Refuses an operation
- * before it is queued. Safe for use by many threads.
+ * before it is queued. Thread-safe.
  */
 final class AdmissionControl {
 

@@ -10,7 +10,7 @@ import java.util.concurrent.RejectedExecutionException;
  * The event loop of one session, as the front end drives it. The implementation decides which threads run the tasks.
  *
  * <p>An implementation does nothing on its own before the first task or timer, and holds nothing once it has ended.
- * Safe for use by many threads.
+ * Thread-safe.
  */
 public interface ClosableEventLoop extends EventLoop {
 

@@ -6,10 +6,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Controls that tests have over an ensemble, and users do not. Safe for use by many threads, unless a method says
- * otherwise.
- */
+/** Controls that tests have over an ensemble, and users do not. Thread-safe, unless a method says otherwise. */
 public interface EnsembleControls {
 
     /** Runs a task on the loop, and returns its result. */

@@ -57,7 +57,7 @@ public interface Environment {
         return Runtime.getRuntime().maxMemory();
     }
 
-    /** Returns what a member uses as its storage; asked for each incarnation. */
+    /** Returns the storage of a member; asked for each incarnation. */
     default MemberStore storage(int member, MemberStore store) {
         return store;
     }

@@ -8,7 +8,7 @@ import java.util.List;
  * order.
  *
  * <p>The outbox passes them on when there are many, or at the next round of the ensemble's loop. Otherwise a thread
- * that is faster than the ensemble would be woken for each of thousands of results. Confined to the loop.
+ * that is faster than the ensemble would be woken for each of thousands of results. Confined to the ensemble's loop.
  */
 final class EventLoopOutbox {
 

@@ -31,7 +31,7 @@ public final class FrontEnd {
     final Duration connectionTimeout;
     final AdmissionControl admission;
 
-    /** The open sessions. Confined to the loop. */
+    /** The open sessions. Confined to the ensemble's loop. */
     final Set<ClientSession> sessions = new LinkedHashSet<>();
 
     private final Supplier<List<Member>> members;

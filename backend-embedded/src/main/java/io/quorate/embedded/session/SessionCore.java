@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a session: connects it to one member after another, renews it, and ends it. Confined to the loop. States and
- * results are published on the event loop.
+ * Runs a session: connects it to one member after another, renews it, and ends it. Confined to the ensemble's loop.
+ * States and results are published on the event loop.
  *
  * <p>When the user closes a session, the operations in flight end first, then CLOSED is published, and only then are
  * the members asked to remove what the session owns.

@@ -29,7 +29,7 @@ import org.slf4j.Logger;
  * transaction of the session, so a read shows earlier writes and no later one. Answers follow in the same order. A
  * linearizable read is answered when a quorum has confirmed the leader.
  *
- * <p>Confined to the loop.
+ * <p>Confined to the ensemble's loop.
  */
 final class SessionLink implements Serving.Client {
 

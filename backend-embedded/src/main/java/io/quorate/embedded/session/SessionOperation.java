@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One call of a session. The same object waits, gets a number, is sent, takes its result from the member's state, and
- * completes the caller's future. If the connection breaks before, it is sent again. Confined to the loop, except for
- * the future.
+ * completes the caller's future. If the connection breaks before, it is sent again. Confined to the ensemble's loop,
+ * except for the future.
  */
 abstract class SessionOperation<T extends @Nullable Object> {
 

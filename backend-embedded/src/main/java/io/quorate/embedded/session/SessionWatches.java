@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The open watches of a session, grouped by key and scope. Confined to the loop. */
+/** The open watches of a session, grouped by key and scope. Confined to the ensemble's loop. */
 final class SessionWatches {
 
     private final SessionLink link;

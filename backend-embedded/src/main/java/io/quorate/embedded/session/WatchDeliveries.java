@@ -37,7 +37,7 @@ final class WatchDeliveries {
     private final EventLoopOutbox outbox;
     private final ReentrantLock lock = new ReentrantLock();
 
-    /** Counts the connections to members. Confined to the loop. */
+    /** Counts the connections to members. Confined to the ensemble's loop. */
     private long link = 1;
 
     // Guarded by the lock.

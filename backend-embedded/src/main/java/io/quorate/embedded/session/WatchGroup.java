@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The watches of one session on one key in one scope. They see the same, so the member knows them as one, and a change
- * is read once for all of them. Confined to the loop.
+ * is read once for all of them. Confined to the ensemble's loop.
  *
  * <p>A watch that comes later begins with the whole state, and from then on shares the view of those that were there.
  */

@@ -17,7 +17,7 @@ import java.util.Set;
 
 /**
  * The keys that the listeners of a {@link WatchGroup} know after the last batch, with both revisions. Confined to the
- * loop.
+ * ensemble's loop.
  */
 final class WatchView {
 

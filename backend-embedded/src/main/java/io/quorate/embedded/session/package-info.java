@@ -1,18 +1,20 @@
 /**
  * Sessions that the members of this process serve.
  *
- * <p>The loop runs everything that a session knows of its operations and watches, one thread at a time
- * ({@link io.quorate.embedded.session.FrontEnd}). A call takes this path:
+ * <p>Two kinds of loops run here. The <i>ensemble's loop</i> exists once in a process. It runs the members and, through
+ * {@link io.quorate.embedded.session.FrontEnd}, the operations and watches of all sessions. Each session also has an
+ * <i>event loop</i>, which completes its futures and calls its listeners. A call takes this path:
  *
  * <pre>{@code
- * caller   ClientSession   checks the arguments; Admission limits what is in flight; the loop gets the Operation
- * loop     SessionLink     numbers the operation and submits it to the member, in the order of the calls
- *          Operation       takes its result when the member's state shows it
- *          EventLoopOutbox      hands it over together with others
- * event loop     Operation       completes the future
+ * caller           ClientSession     checks the arguments, and passes a SessionOperation to the ensemble's loop
+ *                  AdmissionControl  limits the operations in flight
+ * ensemble's loop  SessionLink       numbers the operation and submits it to the member, in the order of the calls
+ *                  SessionOperation  takes its result when the member's state shows it
+ *                  EventLoopOutbox   hands it over together with others
+ * event loop       SessionOperation  completes the future
  * }</pre>
  *
- * <p>A caller that waits runs the loop and its event loop itself, so that no other thread needs to wake up.
+ * <p>A caller that waits runs both loops itself, so that no other thread needs to wake up.
  *
  * <h2>Invariants</h2>
  *
@@ -25,10 +27,10 @@
  *   <li>Over a new connection the watches resume first, so that no reply overtakes the batch that closes a gap.
  *   <li>A write waits for earlier reads of the same keys. A read that is repeated at another member would show it.
  *   <li>{@code provenUntilNanos} grows only by messages that were sent once, and confirmed over the same connection.
- *   <li>States, results and batches are published on the event loop, in the order in which the loop learned of them.
- *       CLOSED is published before the members hear that the session closes.
- *   <li>Memory is bounded: {@code Admission} limits operations and watches before they are queued, and the batches that
- *       wait for a slow listener are merged into one gap.
+ *   <li>States, results and batches are published on the event loop, in the order in which the ensemble's loop learned
+ *       of them. CLOSED is published before the members hear that the session closes.
+ *   <li>Memory is bounded: {@code AdmissionControl} limits operations and watches before they are queued, and the
+ *       batches that wait for a slow listener are merged into one gap.
  * </ol>
  */
 @NullMarked

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  * Limits the rate of new connections. There is a token bucket for each recent address, and one for all unknown
  * addresses together, so that an attacker gains nothing from many addresses. For IPv6, only the first half of the
  * address counts, because one customer usually owns the rest. Addresses of members have larger buckets of their own.
- * Only one thread may use it, except for {@link #trust}.
+ * Confined to one thread, except for {@link #trust}.
  */
 final class ConnectionRate {
 

@@ -10,8 +10,7 @@ import java.util.zip.CRC32C;
 
 /**
  * Reads frames from a connection, and trusts no input. It checks the length before it allocates memory, the checksum
- * before it reads the fields, and the sender before it returns the frame. It reads ahead. Only one thread at a time may
- * use it.
+ * before it reads the fields, and the sender before it returns the frame. It reads ahead. Not thread-safe.
  */
 final class FrameReader {
 

@@ -5,7 +5,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/** Writes frames to a connection. Only one thread at a time may use it. */
+/** Writes frames to a connection. Not thread-safe. */
 final class FrameWriter {
 
     private final OutputStream output;

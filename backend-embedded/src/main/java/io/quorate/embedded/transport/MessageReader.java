@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads messages from a connection, and assembles them from their parts. It holds only received data, at most one
- * message. Only the connection's reading thread may use it.
+ * message. Confined to the connection's reading thread.
  */
 final class MessageReader {
 

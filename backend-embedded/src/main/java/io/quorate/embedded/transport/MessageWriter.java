@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Writes messages to a connection as frames. Only one thread at a time may use it. */
+/** Writes messages to a connection as frames. Not thread-safe. */
 final class MessageWriter {
 
     /** The size above which a proposal is split. */

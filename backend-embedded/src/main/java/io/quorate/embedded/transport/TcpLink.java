@@ -36,7 +36,7 @@ final class TcpLink {
     /** Whether this end has closed the connection. Then the member ignores its messages. */
     volatile boolean closedHere;
 
-    // Confined to the thread that reads.
+    // Confined to the reading thread.
     private boolean promisedHelp;
 
     // Confined to the thread that calls closeIfSilent.

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * One member's connections to the others.
  *
  * <p>There is at most one connection between two members. It delivers messages in order and without gaps until it is
- * closed. Each connection has a new id. Only the member's thread may call the methods, which return at once.
+ * closed. Each connection has a new id. Confined to the member's thread. No method blocks.
  */
 public interface Transport {
 

@@ -5,7 +5,7 @@ package io.quorate.embedded.transport;
  * in the system's buffers. While frames are in transit, it can be too high.
  *
  * <p>It divides the frames into two groups, and forgets the older group when the other end has read its last frame.
- * Only the writing thread may use it.
+ * Confined to the connection's writing thread.
  */
 final class UnreadFrames {
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads a state by path, as ZooKeeper's clients do: the root is a node like any other, and every name is visible.
  *
- * <p>Confined to the thread of the state.
+ * <p>Confined to the member's thread.
  */
 public record PathReader(StateMachine state) {
 

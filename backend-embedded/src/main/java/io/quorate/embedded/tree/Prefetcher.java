@@ -13,7 +13,7 @@ import java.util.List;
  * Mowry: "Improving Hash Join Performance through Prefetching", ICDE 2004). Java has no prefetch instruction, so the
  * loops read fields and add them up.
  *
- * <p>Confined to the thread of the state machine.
+ * <p>Confined to the member's thread.
  */
 public final class Prefetcher {
 

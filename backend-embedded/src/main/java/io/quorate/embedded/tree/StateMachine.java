@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The replicated state at one index: the tree of nodes and the table of sessions.
  *
- * <p>Members that have applied the same transactions have equal states and equal {@linkplain #digest digests}. Only the
- * member's thread may call the methods. They return immutable objects, which other threads may use.
+ * <p>Members that have applied the same transactions have equal states and equal {@linkplain #digest digests}. Confined
+ * to the member's thread. They return immutable objects, which other threads may use.
  */
 public final class StateMachine {
 

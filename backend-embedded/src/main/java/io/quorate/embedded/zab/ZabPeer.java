@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * One member's part in the ZAB protocol: a state machine that turns events into effects.
  *
  * <p>It has no thread, clock, randomness or I/O. Equal sequences of events and proposals always cause equal sequences
- * of effects. Only one thread may call it.
+ * of effects. Not thread-safe.
  *
  * <p>This class owns the transitions between roles:
  *

@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 
 /**
  * One connection of a client: first the handshake, then requests, which are answered in their order. Confined to the
- * loop.
+ * ensemble's loop.
  *
  * <p>Writes leave for the leader without waiting for earlier replies. Every other request is answered from the member's
  * state when everything before it has been answered. The connection works in steps, for which the

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The faults that tests cause to single clients, by their sessions. Confined to the loop. */
+/** The faults that tests cause to single clients, by their sessions. Confined to the ensemble's loop. */
 final class ClientFaults {
 
     /** Bytes that a client has sent and that its member does not have yet. */

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Cuts what a client sends into frames. Confined to the thread that reads.
+ * Cuts what a client sends into frames. Confined to the reading thread.
  *
  * <p>A client may send a four-letter word instead of the first frame, which is returned as a frame of these letters.
  * Memory is taken only for bytes that have arrived.

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
 
-/** Answers requests that change nothing, from the state of the client's member as it is. Confined to the loop. */
+/**
+ * Answers requests that change nothing, from the state of the client's member as it is. Confined to the ensemble's
+ * loop.
+ */
 final class ClientRead {
 
     /**

@@ -52,7 +52,7 @@ final class ClientSocket {
     private long unreadBytes;
     private boolean reading = true;
 
-    // Confined to the loop.
+    // Confined to the ensemble's loop.
     private final RecordOutput output = new RecordOutput();
     private boolean sending;
     private boolean closing;

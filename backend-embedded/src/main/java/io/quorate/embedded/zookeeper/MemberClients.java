@@ -19,7 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** The clients that are connected to one member, with their watches. Confined to the loop. */
+/** The clients that are connected to one member, with their watches. Confined to the ensemble's loop. */
 final class MemberClients implements Serving.Observer {
 
     private static final Logger log = EscapingLogger.of(MemberClients.class);

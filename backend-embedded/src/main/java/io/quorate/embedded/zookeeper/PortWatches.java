@@ -11,7 +11,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 
-/** The watches of the clients of one member, and the requests that set, check and remove them. Confined to the loop. */
+/**
+ * The watches of the clients of one member, and the requests that set, check and remove them. Confined to the
+ * ensemble's loop.
+ */
 final class PortWatches {
 
     private static final int CREATED = 1;

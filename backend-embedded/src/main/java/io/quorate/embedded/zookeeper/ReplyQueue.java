@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the unanswered requests of a connection in their order, and writes its replies and events. Confined to the
- * loop.
+ * ensemble's loop.
  */
 final class ReplyQueue {
 

@@ -13,7 +13,7 @@ import java.util.function.BooleanSupplier;
  *
  * <p>A connection works in steps of one request. The connection that has used the least time goes next (Goyal, Vin,
  * Cheng: "Start-time Fair Queueing", SIGCOMM 1996). When the steps of one round have used their slice, the port pauses
- * for a quarter of that time. Confined to the loop.
+ * for a quarter of that time. Confined to the ensemble's loop.
  */
 final class RequestScheduler {
 

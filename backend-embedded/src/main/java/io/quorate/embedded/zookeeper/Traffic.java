@@ -3,7 +3,10 @@ package io.quorate.embedded.zookeeper;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
-/** Counts the packets of a connection or a member, and measures the latency of its requests. Confined to the loop. */
+/**
+ * Counts the packets of a connection or a member, and measures the latency of its requests. Confined to the ensemble's
+ * loop.
+ */
 final class Traffic {
 
     private static final long NANOS_PER_MILLI = TimeUnit.MILLISECONDS.toNanos(1);

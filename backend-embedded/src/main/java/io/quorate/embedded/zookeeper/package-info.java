@@ -2,17 +2,17 @@
  * The ZooKeeper port: a server for unmodified ZooKeeper clients, in front of the members of this process.
  *
  * <pre>{@code
- * selector  PortServer      accepts connections and reads bytes
- *           TlsChannel      decrypts them, if clients of other machines connect
- *           FrameReader     cuts them into frames
- * loop      Newcomers       limit the connections that have sent no request yet
- *           Client          opens or resumes the session, and answers its requests in their order
- *           Replies         keeps that order, and writes replies and events
- *           Identities      say what the client has proven to be, for the access lists
- *           ClientWrite     translates changes into a batch, which the member passes on to the leader
- *           ClientRead      answers from the member's own state, and sets watches
- *           MemberClients   observes the member: transactions fire watches, then answer the requests that caused them
- *           ClientSocket    sends what one round of the loop has produced in one write
+ * selector  PortServer          accepts connections and reads bytes
+ *           TlsChannel          decrypts them, if clients of other machines connect
+ *           ClientFrameReader   cuts them into frames
+ * loop      PendingConnections  limits the connections that have sent no request yet
+ *           ClientConnection    opens or resumes the session, and answers its requests in their order
+ *           ReplyQueue          keeps that order, and writes replies and events
+ *           Identities          holds what the client has proven to be, for the access lists
+ *           ClientWrite         translates changes into a batch, which the member passes on to the leader
+ *           ClientRead          answers from the member's own state, and sets watches
+ *           MemberClients       observes the member: a transaction fires watches, then answers its request
+ *           ClientSocket        sends the output of one round of the loop in one write
  * }</pre>
  *
  * <p>The selector's thread also helps the loop, so that most requests need no other thread.

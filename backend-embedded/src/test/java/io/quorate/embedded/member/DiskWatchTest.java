@@ -28,7 +28,7 @@ final class DiskWatchTest {
     }
 
     @Test
-    void slowForceIsCountedAndToldForAWhile() {
+    void slowForceIsCountedAndReportedForAWhile() {
         force(LIMIT + 1);
         force(5);
         assertThat(watch.health().metrics()).contains(new DiskMetrics(2, 1, 5, LIMIT + 1, FileSizes.NONE));

@@ -491,7 +491,7 @@ final class DurableStoreTest {
     }
 
     @Test
-    void storageThatHasNothingElseToStoreSaysSoBeforeItTellsWhatIsDurable() throws InterruptedException {
+    void storageReportsThatItIsIdleBeforeItsDurableRecords() throws InterruptedException {
         StoreIncarnation run = new StoreIncarnation(new SimulatedDisk());
         run.store.open(run);
         run.work();

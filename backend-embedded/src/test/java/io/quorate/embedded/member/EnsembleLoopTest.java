@@ -141,7 +141,7 @@ final class EnsembleLoopTest {
     }
 
     @Test
-    void threadGoesOnAfterAnError() {
+    void threadContinuesAfterAnError() {
         loop.start();
         for (Error error : new Error[] {new OutOfMemoryError("planted"), new StackOverflowError("planted")}) {
             work.whenDone = () -> {

@@ -69,7 +69,7 @@ final class HeldChecks {
             if (words[0].equals("!") && words[1].equals("acquired")) {
                 long term = Long.parseLong(words[2]);
                 if (leads || term <= greatest) {
-                    violations.add("N9: " + process + " is told of term " + term + " after term " + greatest
+                    violations.add("N9: " + process + " is notified of term " + term + " after term " + greatest
                             + (leads ? ", but not of its loss" : ""));
                 }
                 leads = true;
@@ -79,13 +79,13 @@ final class HeldChecks {
                 long term = Long.parseLong(words[2]);
                 if (!leads || term != greatest) {
                     violations.add(
-                            "N9: " + process + " is told of the loss of term " + term + " after term " + greatest);
+                            "N9: " + process + " is notified of the loss of term " + term + " after term " + greatest);
                 }
                 leads = false;
             } else if (words[0].equals("!") && words[1].equals("led")) {
                 long term = Long.parseLong(words[2]);
                 if (!begun.contains(term)) {
-                    violations.add("N9: " + process + " holds term " + term + ", which it was not told of");
+                    violations.add("N9: " + process + " holds term " + term + ", which it was not notified of");
                 }
                 held.put(term, new Held(process, term, Long.parseLong(words[3]), Long.parseLong(words[4])));
             }

@@ -73,7 +73,7 @@ class PlantedLiesTest {
         operations.add(new ClientOperation(1, 1, input, latest, time, time + 1, Outcome.ANSWERED, output));
     }
 
-    private void toldOfAll() {
+    private void notifiedOfAll() {
         told(new VersionedStore.Create(KEY, "v1"), true, new VersionedStore.Committed(2));
         told(new VersionedStore.Update(KEY, "v2", VersionedStore.ANY), true, new VersionedStore.Committed(3));
         told(new VersionedStore.Update(KEY, "v3", VersionedStore.ANY), true, new VersionedStore.Committed(4));
@@ -97,7 +97,7 @@ class PlantedLiesTest {
 
     @Test
     void correctHistoryIsAccepted() {
-        toldOfAll();
+        notifiedOfAll();
         read(true, found("v3", 4));
         read(false, found("v3", 4));
         assertThat(judged()).isEmpty();
@@ -105,7 +105,7 @@ class PlantedLiesTest {
 
     @Test
     void acknowledgedButUncommittedWriteIsDetected() {
-        toldOfAll();
+        notifiedOfAll();
         told(new VersionedStore.Create("kv/1/k2", "v9"), true, new VersionedStore.Committed(5));
         assertFound("N1");
     }
@@ -144,7 +144,7 @@ class PlantedLiesTest {
 
     @Test
     void staleReadOfTheLatestStateIsDetected() {
-        toldOfAll();
+        notifiedOfAll();
         read(true, found("v2", 3));
         assertFound("N3");
     }
@@ -152,7 +152,7 @@ class PlantedLiesTest {
     @Test
     void staleReadAfterAWriteToAnotherKeyIsDetected() {
         create(NodeKind.PERSISTENT, "/kv/0/k2", "w1");
-        toldOfAll();
+        notifiedOfAll();
         told(new VersionedStore.Create("kv/0/k2", "w1"), true, new VersionedStore.Committed(5));
         read(true, new VersionedStore.Absent());
         assertFound("N3");
@@ -160,7 +160,7 @@ class PlantedLiesTest {
 
     @Test
     void sessionThatMissesItsOwnWriteIsDetected() {
-        toldOfAll();
+        notifiedOfAll();
         read(false, found("v1", 2));
         assertFound("N4");
     }
@@ -175,7 +175,7 @@ class PlantedLiesTest {
     @Test
     void readOfALaterWriteIsDetected() {
         read(false, found("v3", 4));
-        toldOfAll();
+        notifiedOfAll();
         assertThat(judged()).anyMatch(violation -> violation.startsWith("N4"));
     }
 

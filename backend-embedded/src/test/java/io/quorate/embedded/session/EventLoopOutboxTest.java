@@ -52,7 +52,7 @@ class EventLoopOutboxTest {
     }
 
     @Test
-    void admissionIsGivenBackBeforeTheAnswerIsKnown() {
+    void admissionIsReleasedBeforeTheAnswerIsKnown() {
         share.admit(8);
         outbox.release(8);
         List<Long> inFlight = new ArrayList<>();
@@ -63,7 +63,7 @@ class EventLoopOutboxTest {
     }
 
     @Test
-    void admissionIsGivenBackWithoutAnyAnswer() {
+    void admissionIsReleasedWithoutAnyAnswer() {
         share.admit(8);
         outbox.release(8);
         boolean unused = frontEnd.runOnce();

@@ -232,7 +232,7 @@ final class SharedEventLoopTest {
     }
 
     @Test
-    void tasksRunOneAtATimeAndInOrderWhoeverCarries() throws InterruptedException {
+    void tasksRunOneAtATimeAndInOrderOnAnyThread() throws InterruptedException {
         int clients = 4;
         int rounds = 2_000;
         AtomicInteger running = new AtomicInteger();

@@ -101,7 +101,7 @@ final class PortStatusTest {
     }
 
     @Test
-    void eachResetClearsOnlyItsOwnFigures() throws IOException {
+    void eachResetClearsOnlyItsOwnMetrics() throws IOException {
         try (TestingServer server = new TestingServer();
                 RawConnection client = RawConnection.open(server.getConnectString())) {
             String address = server.getConnectString();

@@ -12,8 +12,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An answer of the backend that all pages share for a while, because it cannot be watched. Safe for use by many
- * threads.
+ * An answer of the backend that all pages share for a while, because it cannot be watched. Thread-safe.
  *
  * @param <T> the answer
  */

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches all recipes of one kind as long as a page asks for them. Safe for use by many threads.
+ * Watches all recipes of one kind as long as a page asks for them. Thread-safe.
  *
  * @param <T> the state of one recipe
  */

@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
  * The state of the backend, as the inspector knows it. While a page is open, it watches the recipes, and asks for the
  * members and sessions now and then.
  *
- * <p>Safe for use by many threads.
+ * <p>Thread-safe.
  */
 final class StateCache implements AutoCloseable {
 

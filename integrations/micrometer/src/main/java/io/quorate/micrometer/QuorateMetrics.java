@@ -43,7 +43,7 @@ import java.util.stream.Collectors;
  * meters appear with the value 0 when the first event of the family arrives. After {@value #MAX_FAMILIES} families of
  * one recipe, further ones share the tag {@value #OTHER}.
  *
- * <p>Safe for use by many threads.
+ * <p>Thread-safe.
  */
 public final class QuorateMetrics implements QuorateListener, MeterBinder {
 

@@ -27,7 +27,7 @@ import net.javacrumbs.shedlock.support.LockException;
  * <p>{@code lockAtMostFor} ends the lease even if the task still runs. {@code lockAtLeastFor} holds even if the process
  * ends; it is measured by the clock of the backend, so the clocks of the instances may differ.
  *
- * <p>Safe for use by many threads. The client remains the caller's to close.
+ * <p>Thread-safe. The client remains the caller's to close.
  */
 public final class QuorateLockProvider implements ExtensibleLockProvider {
 

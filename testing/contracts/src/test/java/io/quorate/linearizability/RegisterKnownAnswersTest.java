@@ -137,7 +137,7 @@ class RegisterKnownAnswersTest {
     }
 
     @Test
-    void readOfAValueThatNobodyWroteIsRejected() {
+    void readOfAValueThatWasNeverWrittenIsRejected() {
         register.rejects("1 [1, 2] get \"k\" -> found \"a\" 1 1");
     }
 
@@ -299,7 +299,7 @@ class RegisterKnownAnswersTest {
     }
 
     @Test
-    void unknownWriteTakesARevisionEvenIfNobodySeesIt() {
+    void unknownWriteTakesARevisionEvenIfNoReadSeesIt() {
         String history = """
                 1 [1, 2] create "k" "a" -> committed 5
                 2 [3, -] delete "k" any unknown

@@ -27,7 +27,7 @@ import org.springframework.integration.support.locks.LockRegistry;
  * {@link OwnershipLostException} if the lock was lost in the meantime: another instance may have worked at the same
  * time.
  *
- * <p>Safe for use by many threads. The client remains the caller's to close.
+ * <p>Thread-safe. The client remains the caller's to close.
  */
 public final class QuorateLockRegistry implements LockRegistry<Lock> {
 

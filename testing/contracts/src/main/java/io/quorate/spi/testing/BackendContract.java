@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
 /**
- * The contract of {@link io.quorate.spi.Backend} as a suite of tests. A backend takes part with a subclass that makes
+ * The contract of {@link io.quorate.spi.Backend} as a suite of tests. A backend takes part with a subclass that creates
  * its {@link BackendFixture}; the same tests run on all of them, so that any difference shows as a red test.
  *
  * <p>The guarantees, by the numbers that {@link Guarantee} refers to:
@@ -36,8 +36,7 @@ import org.junit.jupiter.api.BeforeEach;
  *   <li>Limits are stated, and enforced before anything is sent.
  * </ol>
  *
- * <p>After each test all sessions are closed, and the service and the client must be found to have forgotten
- * everything.
+ * <p>After each test all sessions are closed, and neither the service nor the client may keep anything.
  */
 public abstract class BackendContract
         implements BackendFixture.Factory,

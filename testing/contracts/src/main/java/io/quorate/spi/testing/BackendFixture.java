@@ -21,13 +21,12 @@ import org.junit.jupiter.api.Assumptions;
  * Connects a backend to the {@link BackendContract}: starts a service, opens clients, waits, and causes faults.
  *
  * <p>A fixture serves one test. The service behind it may be shared, but what lies below {@link #namespace()} belongs
- * to this fixture alone and is empty at first. Of the fault verbs a fixture implements those that it lists in
- * {@link #faults()}; tests that need another one are reported as skipped, with the name of what is missing. A fixture
- * is used by one thread.
+ * to this fixture alone and is empty at first. A fixture implements the faults that it lists in {@link #faults()};
+ * tests that need another one are reported as skipped, with the name of what is missing. Confined to the test's thread.
  */
 public interface BackendFixture extends AutoCloseable {
 
-    /** Makes the fixture of each test in a contract suite. */
+    /** Creates the fixture of each test in a contract suite. */
     interface Factory {
 
         /** Returns the fixture of one test, which closes it. */
@@ -37,7 +36,7 @@ public interface BackendFixture extends AutoCloseable {
     /** Returns the client that most tests use, the same on every call. */
     Backend backend();
 
-    /** Makes one more client, with connections and threads of its own. The fixture closes it. */
+    /** Creates another client, with connections and threads of its own. The fixture closes it. */
     Backend newBackend();
 
     /** Returns the key below which all sessions of the contract live. */
@@ -123,7 +122,7 @@ public interface BackendFixture extends AutoCloseable {
      * Runs the tasks at the same time and waits for all of them: on threads of their own, or in a virtual world one
      * after the other in random order.
      *
-     * @throws RuntimeException what the first task threw that threw
+     * @throws RuntimeException the first exception of a task
      */
     default void concurrently(List<Runnable> tasks) {
         List<CompletableFuture<@Nullable Void>> ends = new ArrayList<>();
@@ -161,10 +160,7 @@ public interface BackendFixture extends AutoCloseable {
         }
     }
 
-    /**
-     * Breaks the session's connection, so that both sides notice, and lets no new one come about until
-     * {@link #restore}.
-     */
+    /** Breaks the session's connection, so that both sides notice, and prevents a new one until {@link #restore}. */
     default void cut(Session session) {
         throw lacks(Fault.CUT);
     }
@@ -182,7 +178,7 @@ public interface BackendFixture extends AutoCloseable {
         throw lacks(Fault.CUT);
     }
 
-    /** Has the service expire the session, as if its timeout had passed; returns once that is decided. */
+    /** Lets the service expire the session, as if its timeout had passed; returns once that is decided. */
     default void expire(Session session) {
         throw lacks(Fault.EXPIRE);
     }

@@ -460,7 +460,7 @@ interface CommitContract extends ContractWorld {
 
     @Test
     @Guarantee({1, 8})
-    default void ticketGuardHoldsUntilTheTicketIsGivenBack() {
+    default void ticketGuardHoldsUntilTheTicketIsReleased() {
         Session holder = open("holder");
         Session other = openElsewhere("other");
         Ticket ticket = enqueue(holder);

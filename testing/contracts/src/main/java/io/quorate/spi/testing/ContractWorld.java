@@ -31,7 +31,7 @@ interface ContractWorld {
 
     BackendFixture fixture();
 
-    /** Watches; what the batches may not do is looked for at the end of the test. */
+    /** Opens a watch, whose batches are checked at the end of the test. */
     RecordedView watching(Session session, Key key, Watch.Scope scope);
 
     default Session open() {

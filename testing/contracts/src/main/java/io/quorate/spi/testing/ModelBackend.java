@@ -22,15 +22,15 @@ import java.util.concurrent.CompletableFuture;
  * A client of the {@link ModelService}: the backend contract as a program, for tests of recipes and of the contract
  * suite.
  *
- * <p>It is strict: what the interface forbids is refused, also where a real backend might let it pass. It belongs to
- * the thread of its {@link VirtualTime}. Waiting for it means running that world, so {@link #close()} runs it until all
- * sessions have ended, unless it is called from within an event, where it begins the end only.
+ * <p>The model is strict: it refuses everything that the interface forbids, also where a real backend might let it
+ * pass. Confined to the thread of its {@link VirtualTime}. Waiting for it means running that world, so {@link #close()}
+ * runs it until all sessions have ended, unless it is called from within an event, where it begins the end only.
  *
  * <p>Between sessions of one client there is no difference but the event loop: each has a connection of its own.
  */
 public final class ModelBackend implements Backend {
 
-    /** How long an attempt to connect or to say goodbye may take. */
+    /** How long an attempt to connect or to close a session may take. */
     static final Duration CONNECTION_TIMEOUT = Duration.ofSeconds(2);
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(50);

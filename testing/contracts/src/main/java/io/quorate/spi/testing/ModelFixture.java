@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The fixture of the model backend, which can suffer everything but the loss of one member among many. */
+/** The fixture of the model backend, which supports every fault but the loss of one member among many. */
 public final class ModelFixture implements BackendFixture {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(4);

@@ -107,7 +107,7 @@ final class ModelLink {
         });
     }
 
-    /** Sends something that the service handles if the session still lives and this is still its connection. */
+    /** Sends a message that the service handles if the session still lives and this is still its connection. */
     void send(ModelConnection over, Consumer<SessionRecord> request) {
         over.toService(() -> {
             SessionRecord record = service.heard(over, requireNonNull(id));
@@ -117,7 +117,7 @@ final class ModelLink {
         });
     }
 
-    /** Sends something back; called at the service. */
+    /** Sends a message to the client; called at the service. */
     void fromService(ModelConnection over, Runnable message) {
         over.toClient(() -> {
             lastHeardNanos = time.nowNanos();
@@ -125,7 +125,7 @@ final class ModelLink {
         });
     }
 
-    /** Runs something on the event loop, unless the session has ended by then. */
+    /** Runs a task on the event loop, unless the session has ended by then. */
     void onEventLoop(Runnable task) {
         if (eventLoop.isShutdown()) {
             return;
@@ -137,7 +137,7 @@ final class ModelLink {
         });
     }
 
-    /** Lets go of the connection for good. */
+    /** Closes the connection for good. */
     void end() {
         ended = true;
         attached = false;

@@ -30,11 +30,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Every message that arrives is handled at once and in full. The state is an immutable value that a commit replaces,
  * so most of the contract holds by construction: what is left is to remember the outcomes of operations until their
- * replies have arrived, to send the difference that a commit makes to those who watch it before the reply to the
- * commit, and to forget sessions that have been silent for their timeout.
+ * replies have arrived, to send the difference that a commit makes to its watches before the reply to the commit, and
+ * to forget sessions that have been silent for their timeout.
  *
- * <p>It is as unkind as the contract allows: revisions have gaps, reads with {@link io.quorate.spi.Read#ANY} are stale,
- * the sequence numbers of a new queue may begin just below their overflow.
+ * <p>The service uses all the freedom of the contract: revisions have gaps, reads with {@link io.quorate.spi.Read#ANY}
+ * are stale, the sequence numbers of a new queue may begin just below their overflow.
  */
 public final class ModelService {
 
@@ -46,7 +46,7 @@ public final class ModelService {
     private static final Duration ELECTION = Duration.ofMillis(200);
     private static final Instant BIRTH = Instant.parse("2026-01-01T00:00:00Z");
 
-    /** A request as the service carries it out; throws what the client's future is to fail with. */
+    /** A request as the service carries it out; its exception fails the client's future. */
     interface Request<T extends @Nullable Object> {
         T execute(ModelService service, SessionRecord session);
     }
@@ -113,7 +113,7 @@ public final class ModelService {
         this.time = time;
     }
 
-    /** Makes a client with connections of its own. */
+    /** Creates a client with connections of its own. */
     public ModelBackend newBackend() {
         ModelBackend client = new ModelBackend(this, time, "client-" + (clients.size() + 1));
         clients.add(client);
@@ -147,7 +147,7 @@ public final class ModelService {
         }
     }
 
-    /** Lets the leader die and another one take over after an election. */
+    /** Kills the leader; another one takes over after an election. */
     public void killLeader() {
         stop();
         time.after(ELECTION, this::start);
@@ -287,7 +287,7 @@ public final class ModelService {
         return session;
     }
 
-    /** Takes a client back that has lost its connection. */
+    /** Attaches a client again that has lost its connection. */
     Welcome attach(ModelConnection connection, SessionId id, long seenRevision, Consumer<ModelConnection> onExpired) {
         if (seenRevision > state().revision()) {
             return Welcome.STALE;

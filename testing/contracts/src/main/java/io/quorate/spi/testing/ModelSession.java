@@ -48,9 +48,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The client side of a session of the model.
  *
- * <p>All of it happens on the event loop, except that an operation is numbered in the call itself: the order of the
- * calls is the order of the operations. An operation stays in {@link #pending} until its reply has arrived or the
- * session has ended, and is sent again over each new connection until then.
+ * <p>Confined to the event loop, except that an operation is numbered in the call itself: the order of the calls is the
+ * order of the operations. An operation stays in {@link #pending} until its reply has arrived or the session has ended,
+ * and is sent again over each new connection until then.
  */
 final class ModelSession implements Session, ModelLink.Owner {
 
@@ -451,7 +451,7 @@ final class ModelSession implements Session, ModelLink.Owner {
         notifyStateListeners();
     }
 
-    /** Nothing is served by a service that is older than what was seen: what waits for it fails. */
+    /** A service that is older than the session's last state must serve nothing, so the waiting operations fail. */
     @Override
     public void onStale() {
         for (Pending<?> operation : List.copyOf(pending.values())) {

@@ -48,7 +48,7 @@ public final class ModelSimulation {
         this.random = world.random();
     }
 
-    /** Returns the service and what can be done to it. */
+    /** Returns the fixture, which has the service and its faults. */
     public ModelFixture fixture() {
         return fixture;
     }
@@ -58,7 +58,7 @@ public final class ModelSimulation {
         return world;
     }
 
-    /** Returns the source of all chance. */
+    /** Returns the source of all randomness. */
     public RandomGenerator random() {
         return random;
     }
@@ -101,7 +101,7 @@ public final class ModelSimulation {
 
     // ---- faults
 
-    /** Lets something happen to the session of a client, if it has one. */
+    /** Causes a fault in the session of a client, if it has one. */
     public void strike(Quorate client, SessionFault fault) {
         session(client).ifPresent(session -> {
             switch (fault) {
@@ -119,12 +119,12 @@ public final class ModelSimulation {
         });
     }
 
-    /** Has an operator delete an entry, and all that is below it. */
+    /** Deletes an entry and all below it, as an operator would. */
     public void delete(Key key) {
         byForce(() -> fixture.deleteRaw(key));
     }
 
-    /** Does what takes entries away from sessions that are proven to live. */
+    /** Runs an action that takes entries away from sessions that are proven to live. */
     private void byForce(Runnable action) {
         Set<Key> before = fixture.service().keys();
         action.run();
@@ -132,10 +132,7 @@ public final class ModelSimulation {
         before.stream().filter(key -> !after.contains(key)).forEach(deleted::add);
     }
 
-    /**
-     * Returns whether what is held has its entry; without one it was deprived of it by force, and has not heard of it
-     * yet.
-     */
+    /** Returns whether a holder's entry exists. If not, it was removed by force, and the holder has not noticed yet. */
     public boolean hasEntry(Object held, Key key) {
         boolean exists = fixture.service().exists(key);
         if (!exists && !deleted.contains(key)) {
@@ -155,7 +152,7 @@ public final class ModelSimulation {
 
     // ---- looking
 
-    /** Lets time pass until a condition holds, and looks at what must hold after each event. */
+    /** Lets time pass until a condition holds, and checks the invariants after each event. */
     public void watch(Runnable check, BooleanSupplier condition, Duration limit) {
         world.runUntil(
                 () -> {

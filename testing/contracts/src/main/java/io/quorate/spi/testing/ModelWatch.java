@@ -13,7 +13,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The client's end of a watch: the view that its listener has, and what it takes to bring that up to date. */
+/** The client's end of a watch: keeps the view of its listener, and computes the batches that update it. */
 final class ModelWatch implements Watch {
 
     private final ModelSession session;

@@ -8,8 +8,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A callback executor of a user's that has one thread, so that nothing else runs on it while a callback blocks. The
- * thread ends by itself when it is idle.
+ * A user's callback executor with one thread, so that nothing else runs on it while a callback blocks. The thread ends
+ * by itself when it is idle.
  */
 public final class OneThread implements Executor {
 

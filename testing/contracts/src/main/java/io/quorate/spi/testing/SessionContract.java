@@ -126,7 +126,7 @@ interface SessionContract extends ContractWorld {
 
     @Test
     @Guarantee(6)
-    default void ownedEntryCanBeDeletedByAnybody() {
+    default void ownedEntryCanBeDeletedByAnySession() {
         Session owner = open("owner");
         createOwned(owner, A, "mine");
         delete(openElsewhere("other"), A);
@@ -373,7 +373,7 @@ interface SessionContract extends ContractWorld {
 
     @Test
     @Guarantee(10)
-    default void endIsPublishedBeforeAnythingElseTellsOfIt() {
+    default void endIsPublishedBeforeAnythingElseShowsIt() {
         // A caller that asks for another session when this one ends must not get the same one again.
         fixture().require(Fault.CUT, Fault.EXPIRE);
         Session session = open();
@@ -394,7 +394,7 @@ interface SessionContract extends ContractWorld {
         fixture().expire(session);
         fixture().restore(session);
         eventually(ticket::isDone, "the enqueue fails");
-        eventually(() -> told.size() == 2, "the watch and the ticket were told");
+        eventually(() -> told.size() == 2, "the watch and the ticket were notified");
         assertThat(told).containsOnly(SessionState.EXPIRED);
     }
 

@@ -357,7 +357,7 @@ interface TicketContract extends ContractWorld {
 
     @Test
     @Guarantee(12)
-    default void cancelledDequeueRemovesTheTicketAllTheSame() {
+    default void cancelledDequeueStillRemovesTheTicket() {
         fixture().require(Fault.CUT);
         Session session = openElsewhere("tester");
         Session other = open("other");
@@ -375,7 +375,7 @@ interface TicketContract extends ContractWorld {
     default void enqueueThatIsCancelledAtOnceLeavesNoTicket() {
         Session session = open();
         for (int i = 0; i < 10; i++) {
-            cancelOrGiveBack(session, session.enqueue(QUEUE, "w", null));
+            cancelOrRelease(session, session.enqueue(QUEUE, "w", null));
         }
         assertNoTicketComesToBe(session);
     }
@@ -389,7 +389,7 @@ interface TicketContract extends ContractWorld {
             CompletableFuture<?> before = session.get(QUEUE, Read.LATEST);
             CompletableFuture<Ticket> enqueue = session.enqueue(QUEUE, "w", null);
             await(before);
-            cancelOrGiveBack(session, enqueue);
+            cancelOrRelease(session, enqueue);
         }
         assertNoTicketComesToBe(session);
     }
@@ -445,7 +445,7 @@ interface TicketContract extends ContractWorld {
         CompletableFuture<Ticket> enqueue = session.enqueue(QUEUE, "w", null);
         eventually(() -> session.state() == SessionState.SUSPENDED || enqueue.isDone(), "the reply is lost");
         // The client may be back, and have found its ticket, before it can be cancelled.
-        cancelOrGiveBack(session, enqueue);
+        cancelOrRelease(session, enqueue);
         eventually(() -> session.state() == SessionState.CONNECTED, "the session is connected again");
         eventually(() -> countChildren(other, QUEUE) == 1, "the ticket is removed");
         settle(session);
@@ -472,7 +472,7 @@ interface TicketContract extends ContractWorld {
             enqueues.add(session.enqueue(QUEUE, "w", null));
         }
         for (int i = 0; i < 12; i += 2) {
-            cancelOrGiveBack(session, enqueues.get(i));
+            cancelOrRelease(session, enqueues.get(i));
         }
         List<Key> kept = new ArrayList<>();
         for (int i = 1; i < 12; i += 2) {
@@ -497,7 +497,7 @@ interface TicketContract extends ContractWorld {
     }
 
     /** An enqueue may be done before it can be cancelled; it then rightly keeps its ticket. */
-    private void cancelOrGiveBack(Session session, CompletableFuture<Ticket> enqueue) {
+    private void cancelOrRelease(Session session, CompletableFuture<Ticket> enqueue) {
         if (!enqueue.cancel(false)) {
             await(session.dequeue(await(enqueue)));
         }

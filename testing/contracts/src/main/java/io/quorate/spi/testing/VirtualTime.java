@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A world with a jitter delays every event by a random time up to that jitter, to explore interleavings. The tasks
  * of each event loop still keep their order.
  *
- * <p>It belongs to the thread that created it, and refuses all others.
+ * <p>Confined to the thread that created it: other threads are refused.
  */
 public final class VirtualTime {
 
@@ -229,7 +229,7 @@ public final class VirtualTime {
         note(eventLoop + " task threw " + thrown);
     }
 
-    /** Makes an error that shows the seed and how the trace ends. */
+    /** Creates an error that shows the seed and how the trace ends. */
     AssertionError failure(String what) {
         List<Note> tail = trace.subList(Math.max(0, trace.size() - TRACE_LINES_IN_A_FAILURE), trace.size());
         String why = events.isEmpty() ? "nothing is left to happen" : "the limit passed";

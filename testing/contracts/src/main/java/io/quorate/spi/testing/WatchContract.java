@@ -114,7 +114,7 @@ interface WatchContract extends ContractWorld {
 
     @Test
     @Guarantee({4, 8})
-    default void entryScopeOfATicketTellsOfEachNewValueAndOfItsRemoval() {
+    default void ticketWatchReportsEachNewValueAndTheRemoval() {
         Session owner = open("owner");
         Session other = openElsewhere("other");
         Ticket ahead = enqueue(owner);
@@ -167,7 +167,7 @@ interface WatchContract extends ContractWorld {
 
     @Test
     @Guarantee({4, 6})
-    default void entryScopeOfATicketTellsThatItWentWithItsSession() {
+    default void ticketWatchReportsTheEndOfTheOwnersSession() {
         Session owner = openElsewhere("owner");
         Session watcher = open("watcher");
         Ticket ticket = enqueue(owner);
@@ -181,7 +181,7 @@ interface WatchContract extends ContractWorld {
 
     @Test
     @Guarantee({4, 5})
-    default void entryScopeOfATicketTellsAfterAGapWhatHasBecomeOfIt() {
+    default void ticketWatchReportsTheTicketsStateAfterAGap() {
         fixture().require(Fault.CUT);
         Session watcher = openElsewhere("watcher");
         Session owner = open("owner");
@@ -313,14 +313,14 @@ interface WatchContract extends ContractWorld {
 
     @Test
     @Guarantee(5)
-    default void gapWithoutChangesTellsThatTheViewIsInStepAgain() {
+    default void gapWithoutChangesIsReportedByAnEmptyBatch() {
         fixture().require(Fault.CUT);
         Session watcher = openElsewhere("watcher");
         create(watcher, A, "a");
         RecordedView view = begunWatching(watcher, A, Watch.Scope.ENTRY);
         suspend(watcher);
         fixture().restore(watcher);
-        eventually(() -> view.batches().size() == 2, "the gap is told");
+        eventually(() -> view.batches().size() == 2, "the gap is reported");
         assertThat(view.batches().get(1).gap()).isTrue();
         assertThat(view.batches().get(1).changes()).isEmpty();
         assertThat(view.shows(A, "a")).isTrue();
@@ -403,7 +403,7 @@ interface WatchContract extends ContractWorld {
         });
         await(isClosed);
         create(session, A, "a");
-        eventually(() -> open.entry(A) != null, "the other watch goes on");
+        eventually(() -> open.entry(A) != null, "the other watch continues");
         assertThat(closed.batches()).hasSize(1);
         session.close();
         assertThat(closed.ends()).isEmpty();
@@ -466,7 +466,7 @@ interface WatchContract extends ContractWorld {
 
     @Test
     @Guarantee(4)
-    default void watchTellsItsKeyAndScope() {
+    default void watchReturnsItsKeyAndScope() {
         Session session = open();
         Watch watch = session.watch(A, Watch.Scope.SUBTREE, batch -> {});
         assertThat(watch.key()).isEqualTo(A);
@@ -479,7 +479,7 @@ interface WatchContract extends ContractWorld {
         Session session = open();
         RecordedView view = begunWatching(session, A, Watch.Scope.ENTRY);
         session.close();
-        eventually(() -> !view.ends().isEmpty(), "the end is told");
+        eventually(() -> !view.ends().isEmpty(), "the end is reported");
         assertThat(view.ends()).singleElement().isInstanceOf(SessionClosedException.class);
         assertThatThrownBy(() -> session.watch(A, Watch.Scope.ENTRY, batch -> {}))
                 .isInstanceOf(SessionClosedException.class);
@@ -492,7 +492,7 @@ interface WatchContract extends ContractWorld {
         Session session = openElsewhere("expires");
         RecordedView view = begunWatching(session, A, Watch.Scope.ENTRY);
         fixture().expire(session);
-        eventually(() -> !view.ends().isEmpty(), "the end is told");
+        eventually(() -> !view.ends().isEmpty(), "the end is reported");
         assertThat(view.ends()).singleElement().isInstanceOf(SessionExpiredException.class);
         assertThatThrownBy(() -> session.watch(A, Watch.Scope.ENTRY, batch -> {}))
                 .isInstanceOf(SessionExpiredException.class);

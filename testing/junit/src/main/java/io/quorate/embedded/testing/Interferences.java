@@ -9,7 +9,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The interferences with each client. Several can last at the same time. Safe for use by many threads.
+ * The interferences with each client. Several can last at the same time. Thread-safe.
  *
  * @param <C> identifies a client
  */

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * kill.
  *
  * <p>The test's thread executes all calls to the client's recipes, as if it belonged to this process. So a test can
- * check the leases of a paused process. Only the test's thread may use it.
+ * check the leases of a paused process. Confined to the test's thread.
  */
 public final class VirtualClient {
 
@@ -156,7 +156,7 @@ public final class VirtualClient {
 
     /** Continues the process, which then catches up. */
     public void resume() {
-        ensemble.note(name + " goes on");
+        ensemble.note(name + " resumes");
         paused = false;
         planRun();
     }

@@ -229,7 +229,7 @@ public final class VirtualEnsemble implements AutoCloseable {
 
     /** Continues a suspended member. */
     public void resume(int id) {
-        note("member " + id + " goes on");
+        note("member " + id + " resumes");
         member(id).resume();
         membersChanged();
     }
@@ -288,7 +288,7 @@ public final class VirtualEnsemble implements AutoCloseable {
         int now = leader().orElse(0);
         if (now != leader) {
             leader = now;
-            note(now == 0 ? "nobody leads" : "member " + now + " leads");
+            note(now == 0 ? "no member leads" : "member " + now + " leads");
         }
         clients.values().forEach(VirtualClient::planRun);
     }

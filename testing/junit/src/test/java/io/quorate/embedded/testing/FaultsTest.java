@@ -144,7 +144,8 @@ class FaultsTest {
     void nothingIsCommittedWhileNoGroupHasAQuorum(EmbeddedEnsemble ensemble, Quorate client, Faults faults)
             throws Exception {
         Fault partition = faults.partition(Set.of(1), Set.of(2), Set.of(3));
-        eventually("nobody leads", () -> ensemble.status().stream().allMatch(member -> member.role() == Role.LOOKING));
+        eventually(
+                "no member leads", () -> ensemble.status().stream().allMatch(member -> member.role() == Role.LOOKING));
         CompletableFuture<CommitResult> write = create(client, KEY);
         assertThat(write).isNotDone();
 
@@ -217,7 +218,7 @@ class FaultsTest {
 
             pause.heal();
 
-            eventually("it is told", told::get);
+            eventually("it is reported", told::get);
         }
     }
 
@@ -230,7 +231,7 @@ class FaultsTest {
 
         faults.expire(client);
 
-        eventually("it is told", () -> expired.state() == SessionState.EXPIRED);
+        eventually("it is reported", () -> expired.state() == SessionState.EXPIRED);
         assertThat(lease.isHeld()).isFalse();
         try (LockLease again = client.lock("orders").acquire()) {
             assertThat(again.token()).isGreaterThan(lease.token());
@@ -241,7 +242,7 @@ class FaultsTest {
     void givenSessionExpires(Quorate client, Faults faults) {
         Session session = session(client);
         faults.expire(session);
-        eventually("it is told", () -> session.state() == SessionState.EXPIRED);
+        eventually("it is reported", () -> session.state() == SessionState.EXPIRED);
         assertThat(session(client).id()).isNotEqualTo(session.id());
     }
 
