@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The JMX attributes of a member.
+ * The JMX attributes of a member. The values are recent; reading them never blocks, and changes nothing.
  *
  * @see EnsembleMember#register
  */

@@ -178,7 +178,8 @@ final class Snapshots {
         StateMachine state = replica.state();
         long records = state.appliedIndex() - last.point().index();
         long bytes = replica.tail().appendedBytes() - last.appendedBytes();
-        // The log of a large state grows to about one record for each node.
+        // The log of a large state grows to about one record for each node. More frequent snapshots took over a quarter
+        // of the processor time with a million entries, and rarer ones make a restart replay more.
         // Records that are not committed yet are in the log, but in no snapshot.
         return records > 0
                 && ((records >= afterRecords && records + afterRecords >= state.nodes())

@@ -322,7 +322,10 @@ final class SharedEventLoop implements ClosableEventLoop {
         }
     }
 
-    /** Parks until there may be something to do; returns false if the time is over or the thread is interrupted. */
+    /**
+     * Parks until there may be something to do; returns false if the time is over or the thread is interrupted. The
+     * thread parks at once: yielding for a moment first cost as much as it saved.
+     */
     private boolean park(CompletableFuture<?> operation, Waiter waiter, OptionalLong limit) {
         lock.lock();
         try {

@@ -12,7 +12,7 @@
  * <pre>{@code
  * // On the leader, for each request. It created the validator when it had applied its whole log.
  * long index = log.lastIndex() + 1;
- * Verdict verdict = validator.validate(request, index, wallClockMillis);
+ * ValidationResult verdict = validator.validate(request, index, wallClockMillis);
  * // Propose: append codec.encode(txn) at this index and send it. It contains the result, which stays secret until the commit.
  * // Answer:  send the known result as soon as verdict.index() is applied, and not before.
  *

@@ -15,7 +15,7 @@ final class Holders {
     private final Set<Integer> initialVoters;
     private boolean membersChanged;
 
-    /** Creates it for an ensemble that begins with some members. */
+    /** Creates the record for an ensemble that begins with some members. */
     Holders(CommittedHistory committed, ObservedMember[] nodes, List<Integer> initial) {
         this.committed = committed;
         this.nodes = nodes;
