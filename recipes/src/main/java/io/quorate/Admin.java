@@ -22,6 +22,7 @@ import io.quorate.lease.WaitQueue;
 import io.quorate.lock.DistributedLock;
 import io.quorate.lock.DistributedReadWriteLock;
 import io.quorate.lock.DistributedSemaphore;
+import io.quorate.queue.TaskQueue;
 import io.quorate.recipe.Projection;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.shard.ShardKeys;
@@ -158,7 +159,7 @@ public final class Admin {
             case JOB -> List.of(ScheduledJob.QUEUES, ScheduledJob.ROOT);
             case SHARDS -> List.of(QueueKeys.SHARDS);
             case SERVICE -> List.of(ServiceRegistration.ROOT);
-            case TASK_QUEUE -> List.of(QueueKeys.TASKS);
+            case TASK_QUEUE -> List.of(TaskQueue.ROOT);
             case LATCH -> List.of(DistributedCountDownLatch.ROOT);
             case BARRIER -> List.of(DistributedBarrier.ROOT);
             case ATOMIC_LONG -> List.of(DistributedAtomicLong.ROOT);

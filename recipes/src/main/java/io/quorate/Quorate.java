@@ -28,10 +28,7 @@ import io.quorate.lease.LockLease;
 import io.quorate.lock.DistributedLock;
 import io.quorate.lock.DistributedReadWriteLock;
 import io.quorate.lock.DistributedSemaphore;
-import io.quorate.queue.TaskKeys;
 import io.quorate.queue.TaskQueue;
-import io.quorate.queue.TaskQueueOptions;
-import io.quorate.queue.TaskQueues;
 import io.quorate.recipe.Projection;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeHost;
@@ -78,14 +75,12 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     private final ClientLifecycle lifecycle;
     private final RecipeContext context;
     private final Admin admin;
-    private final TaskQueues taskQueues;
     private final ShardLoads shardLoads = new ShardLoads();
 
     private Quorate(ClientLifecycle lifecycle) {
         this.lifecycle = lifecycle;
         this.context = lifecycle.context();
         this.admin = new Admin(context, lifecycle.adminRequests());
-        this.taskQueues = new TaskQueues(context);
     }
 
     /**
@@ -287,18 +282,11 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Returns the task queue of the given name, with default options. See {@link #taskQueue(String, TaskQueueOptions)}.
+     * Returns the task queue of the given name, with the defaults of {@link TaskQueue#builder}. It holds at most a
+     * thousand tasks. <b>This is not a message queue</b>, see {@link TaskQueue}.
      */
     public TaskQueue taskQueue(String name) {
-        return taskQueue(name, TaskQueueOptions.builder().build());
-    }
-
-    /**
-     * Returns the task queue of the given name, for at most a thousand tasks at a time. <b>This is not a message
-     * queue</b>, see {@link TaskQueue}.
-     */
-    public TaskQueue taskQueue(String name, TaskQueueOptions options) {
-        return taskQueues.get(name, new TaskKeys(context.key(QueueKeys.TASKS, name, TaskKeys.LONGEST_PATH)), options);
+        return TaskQueue.builder(name).build(this);
     }
 
     /**

@@ -4,7 +4,6 @@ import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.TimeoutExceededException;
-import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
 import java.time.Duration;
 import java.util.List;
@@ -39,7 +38,7 @@ final class QueueAcquirable<L extends LockLease> implements Acquirable<L> {
         requireNonNull(atMost, "atMost");
         context.ensureNotInEventLoop();
         if (atMost.isZero() || atMost.isNegative()) {
-            Failures.refuseIfClosed(context);
+            context.ensureNotClosed();
             throw new TimeoutExceededException(
                     "acquiring " + spec.description(),
                     atMost,

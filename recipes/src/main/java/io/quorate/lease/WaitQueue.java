@@ -9,7 +9,6 @@ import io.quorate.Key;
 import io.quorate.Watcher;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.Lease.SuspensionPolicy;
-import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeHost;
 import io.quorate.spi.Listing;
@@ -64,7 +63,7 @@ public class WaitQueue implements Acquirable<LockLease>, Contended {
      */
     protected WaitQueue(Builder builder, RecipeHost host) {
         this(host.context(), builder.toSpec(host.context()));
-        Failures.refuseIfClosed(context);
+        context.ensureNotClosed();
     }
 
     private WaitQueue(RecipeContext context, TicketSpec spec) {

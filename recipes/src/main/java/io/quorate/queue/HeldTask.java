@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * A task that this client has taken. It is held as long as the client has its place among the consumers, and the task
- * is neither done nor given back.
+ * A task that this client has taken. It is held as long as the client has its ticket among the consumers, and the task
+ * is neither done nor returned.
  */
 final class HeldTask extends ForwardingLease implements TaskLease {
 
@@ -41,73 +41,79 @@ final class HeldTask extends ForwardingLease implements TaskLease {
 
     private static final String TIMED_OUT = "its consumer did not finish it within the processing timeout";
 
-    /** How long to wait before a task is given back again after the backend has refused it. */
+    /** How long to wait before the return of a task is sent again. */
     private static final Duration PAUSE = Duration.ofMillis(500);
 
     private final RecipeContext context;
     private final TaskStore store;
-    private final ConsumerPlace place;
+    private final ConsumerTicket ticket;
     private final StoredTask task;
     private final long token;
     private final Bytes payload;
     private final Consumer<HeldTask> onEnd;
     private final Listeners<LossCause> loss;
 
-    /** Why the lease has ended, unless it was lost together with the place. The first cause stays. */
+    /** Why the lease has ended, unless it was lost together with the ticket. The first cause stays. */
     private final AtomicReference<@Nullable LossCause> end = new AtomicReference<>();
 
-    private final TaskQueueOptions options;
+    private final TaskQueueSettings settings;
+    private final StoredTask afterFailure;
     private final long takenNanos;
     private volatile Subscription timeout = () -> {};
 
-    /** The version that this client stores to give the task back. */
+    /** The version that this client stores to return the task. */
     private volatile @Nullable StoredTask returned;
 
-    private final CompletableFuture<Void> given = new CompletableFuture<>();
+    private volatile boolean hasFailed;
+
+    private final CompletableFuture<Void> settled = new CompletableFuture<>();
 
     /**
-     * Creates it.
+     * Creates the lease of a task that the backend lists under this client.
      *
-     * @param place the place of the client among the consumers
+     * @param ticket the ticket of the client among the consumers
      * @param task the version of the task that names this client
      * @param token the revision of that version
-     * @param options the options of the caller that takes the task
-     * @param onEnd called by any thread when the task is done or was given back
+     * @param settings the settings of the caller that takes the task
+     * @param afterFailure the version to store if the delivery fails
+     * @param onEnd called by any thread when the task is done or was returned
      */
     HeldTask(
             RecipeContext context,
             TaskStore store,
-            ConsumerPlace place,
+            ConsumerTicket ticket,
             StoredTask task,
             long token,
             Bytes payload,
-            TaskQueueOptions options,
+            TaskQueueSettings settings,
+            StoredTask afterFailure,
             Consumer<HeldTask> onEnd) {
-        super("task " + task.id() + " of " + store, place.ownership());
+        super("task " + task.id() + " of " + store, ticket.lease());
         this.context = context;
         this.store = store;
-        this.place = place;
+        this.ticket = ticket;
         this.task = task;
         this.token = token;
         this.payload = payload;
-        this.options = options;
+        this.settings = settings;
         this.takenNanos = context.ticker().nanos();
+        this.afterFailure = afterFailure;
         this.onEnd = onEnd;
         this.loss = new Listeners<>(description(), new SerialExecutor(description(), context.callbackExecutor()));
     }
 
     /** Starts the timer of the processing timeout, if there is one. */
     void start() {
-        options.processingTimeout().ifPresent(limit -> timeout = context.schedule(limit, this::timedOut));
+        settings.processingTimeout().ifPresent(limit -> timeout = context.schedule(limit, this::timedOut));
     }
 
     private void timedOut() {
-        if (place.ownership().isHeld() && giveBack(LossCause.DEADLINE_PASSED, store.failed(task, options))) {
-            log.warn("Gave back {}: {}", description(), TIMED_OUT);
+        if (ticket.lease().isHeld() && returnToQueue(LossCause.DEADLINE_PASSED, afterFailure)) {
+            log.warn("Returned {} to its queue: {}", description(), TIMED_OUT);
         }
     }
 
-    /** The client has lost its place among the consumers. */
+    /** Reports that the client has lost its ticket. */
     void lost(LossCause cause) {
         timeout.close();
         if (!isOver()) {
@@ -119,14 +125,24 @@ final class HeldTask extends ForwardingLease implements TaskLease {
         return end.get() != null;
     }
 
-    /** Returns whether this client gives the task back, whatever its delay. */
+    /** Returns the version of the task that names this client. */
+    StoredTask task() {
+        return task;
+    }
+
+    /** Returns whether this client returns the task as failed. */
+    boolean hasFailed() {
+        return hasFailed;
+    }
+
+    /** Returns whether this client returns the task to the queue, whatever its delay. */
     boolean isReturned() {
         return returned != null;
     }
 
-    /** Returns the version that this client gives back, if a consumer may take it at once. */
+    /** Returns the version that this client returns, if a consumer may take it at once. */
     Optional<StoredTask> returnedWithoutDelay() {
-        return Optional.ofNullable(returned).filter(next -> next.delay().isZero() && !next.isWornOut());
+        return Optional.ofNullable(returned).filter(next -> next.delay().isZero() && !next.isExhausted());
     }
 
     @Override
@@ -148,14 +164,14 @@ final class HeldTask extends ForwardingLease implements TaskLease {
     public Lease.State state() {
         LossCause cause = end.get();
         if (cause == null) {
-            return place.ownership().state();
+            return ticket.lease().state();
         }
         return cause == LossCause.RELEASED ? Lease.State.RELEASED : Lease.State.LOST;
     }
 
     @Override
     public boolean isHeld() {
-        return !isOver() && place.ownership().isHeld();
+        return !isOver() && ticket.lease().isHeld();
     }
 
     @Override
@@ -167,16 +183,16 @@ final class HeldTask extends ForwardingLease implements TaskLease {
 
     private OwnershipLostException lostException() {
         LossCause own = end.get();
-        LossCause cause = own != null ? own : place.ownership().lossCause().orElse(LossCause.ENTRY_DELETED);
+        LossCause cause = own != null ? own : ticket.lease().lossCause().orElse(LossCause.ENTRY_DELETED);
         return new OwnershipLostException(
                 description(), token, own == LossCause.DEADLINE_PASSED ? TIMED_OUT : cause.description());
     }
 
     @Override
     public Duration remaining() {
-        Duration proven = isOver() ? Duration.ZERO : place.ownership().remaining();
+        Duration proven = isOver() ? Duration.ZERO : ticket.lease().remaining();
         long heldNanos = context.ticker().nanos() - takenNanos;
-        return options.processingTimeout()
+        return settings.processingTimeout()
                 .map(limit -> Duration.ofNanos(Math.max(0, limit.toNanos() - heldNanos)))
                 .filter(rest -> rest.compareTo(proven) < 0)
                 .orElse(proven);
@@ -184,7 +200,7 @@ final class HeldTask extends ForwardingLease implements TaskLease {
 
     @Override
     public Guard guard() {
-        return Guard.allOf(List.of(place.guard(), new Guard.HeldBy(task.key(), token)));
+        return Guard.allOf(List.of(ticket.guard(), new Guard.HeldBy(task.key(), token)));
     }
 
     @Override
@@ -227,14 +243,14 @@ final class HeldTask extends ForwardingLease implements TaskLease {
             return CompletableFuture.failedFuture(lostException());
         }
         List<Guard> all = new ArrayList<>(guards);
-        all.add(place.guard());
-        return store.remove(place.session(), task, all, changes).handle((result, failure) -> {
+        all.add(ticket.guard());
+        return store.remove(ticket.session(), task, all, changes).handle((result, failure) -> {
             if (failure != null) {
                 throw explained(Failures.of(failure));
             }
             if (end.compareAndSet(null, LossCause.RELEASED)) {
                 timeout.close();
-                given.complete(null);
+                settled.complete(null);
                 onEnd.accept(this);
             }
             return result;
@@ -249,13 +265,13 @@ final class HeldTask extends ForwardingLease implements TaskLease {
                 || failure instanceof SessionClosedException
                 || (failure instanceof CommitFailedException refused
                         && (refused.key().equals(task.key())
-                                || refused.key().equals(place.guard().key())));
+                                || refused.key().equals(ticket.guard().key())));
         return lost ? lostException() : failure;
     }
 
     @Override
     public CompletableFuture<Void> closeAsync() {
-        return closeAs(store.failed(task, options));
+        return closeAs(afterFailure);
     }
 
     @Override
@@ -275,35 +291,37 @@ final class HeldTask extends ForwardingLease implements TaskLease {
 
     private CompletableFuture<Void> closeAs(StoredTask next) {
         if (isHeld()) {
-            giveBack(LossCause.RELEASED, next);
+            returnToQueue(LossCause.RELEASED, next);
         } else if (!isOver()) {
-            // The backend frees the task together with the place of this client.
-            given.complete(null);
+            // The backend frees the task together with the ticket of this client.
+            settled.complete(null);
         }
-        return given.copy();
+        return settled.copy();
     }
 
-    /** Gives back a task that no caller has received, so that this delivery does not count. */
+    /** Returns a task that no caller has received, so that this delivery does not count. */
     void withdraw() {
-        giveBack(LossCause.RELEASED, store.withdrawn(task));
+        returnToQueue(LossCause.RELEASED, store.withdrawn(task));
     }
 
-    /** Gives the task back without a failure, because the client closes. */
+    /** Releases the task without a failure, because the client closes. */
     void shutDown() {
-        giveBack(LossCause.SESSION_CLOSED, store.released(task));
+        returnToQueue(LossCause.SESSION_CLOSED, store.released(task));
     }
 
     /** Ends the lease before any other consumer can get the task. Returns false if it had ended before. */
-    private boolean giveBack(LossCause cause, StoredTask next) {
+    @SuppressWarnings("ReferenceEquality") // A failure without a delay may equal a release.
+    private boolean returnToQueue(LossCause cause, StoredTask next) {
         if (!end.compareAndSet(null, cause)) {
             return false;
         }
+        hasFailed = next == afterFailure;
         returned = next;
         timeout.close();
         if (cause != LossCause.RELEASED) {
             loss.complete(cause);
         }
-        giveBack(next);
+        returnToQueue(next);
         return true;
     }
 
@@ -311,16 +329,16 @@ final class HeldTask extends ForwardingLease implements TaskLease {
      * Stores the next version. Repeats that until the backend confirms it, because the task would otherwise stay with
      * this client.
      */
-    private void giveBack(StoredTask next) {
-        Session session = place.session();
+    private void returnToQueue(StoredTask next) {
+        Session session = ticket.session();
         session.commit(TaskStore.replacing(task, next).build()).whenComplete((done, failure) -> {
             if (failure == null
                     || Failures.of(failure) instanceof CommitFailedException
                     || session.state().isTerminal()) {
-                given.complete(null);
+                settled.complete(null);
                 onEnd.accept(this);
             } else {
-                context.schedule(PAUSE, () -> giveBack(next));
+                context.schedule(PAUSE, () -> returnToQueue(next));
             }
         });
     }

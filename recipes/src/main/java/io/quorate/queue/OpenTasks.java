@@ -10,7 +10,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Keeps a {@link TaskBoard} up to date while a consumer needs it. Confined to the flow of the taker. */
+/** Keeps a {@link TaskBoard} up to date while a consumer needs it. Confined to the serial executor of the taker. */
 final class OpenTasks implements PersistentWatch.Listener {
 
     private static final Logger log = EscapingLogger.of(OpenTasks.class);
@@ -20,13 +20,13 @@ final class OpenTasks implements PersistentWatch.Listener {
     private final TaskBoard board;
     private final Executor serialExecutor;
     private final Runnable onChange;
-    private @Nullable PersistentWatch feed;
+    private @Nullable PersistentWatch watch;
     private boolean isCurrent;
 
     /**
-     * Creates it; {@link #watch()} begins.
+     * Creates an updater that {@link #watch()} starts.
      *
-     * @param onChange called by the flow when there may be other tasks
+     * @param onChange called on the serial executor when there may be other tasks
      */
     OpenTasks(RecipeContext context, TaskStore store, TaskBoard board, Executor serialExecutor, Runnable onChange) {
         this.context = context;
@@ -41,20 +41,25 @@ final class OpenTasks implements PersistentWatch.Listener {
         return isCurrent;
     }
 
+    /** Returns whether the board follows the queue on a connected session. */
+    boolean isConnected() {
+        return watch != null && watch.isConnected();
+    }
+
     /** Reads all tasks and follows them from then on, unless it does so already. */
     void watch() {
-        if (feed == null) {
+        if (watch == null) {
             // The taken tasks are included: a consumer can join, take a task and disappear between two batches.
             PersistentWatch next =
                     new PersistentWatch(context, serialExecutor, store.keys().tasks(), Watch.Scope.SUBTREE, this);
-            feed = next;
+            watch = next;
             next.connect();
         }
     }
 
     void stop() {
-        PersistentWatch current = feed;
-        feed = null;
+        PersistentWatch current = watch;
+        watch = null;
         isCurrent = false;
         if (current != null) {
             current.close();
@@ -75,6 +80,6 @@ final class OpenTasks implements PersistentWatch.Listener {
 
     @Override
     public void onClosed(QuorateException cause) {
-        // The client loses its place among the consumers as well, and that ends all calls.
+        // The client loses its ticket as well, and that ends all calls.
     }
 }

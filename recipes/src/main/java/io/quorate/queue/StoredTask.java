@@ -14,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One version of a task, as its entry describes it: a line of text, and the payload behind it.
+ * One version of a task, as its entry describes it: a line of text, and the payload after it.
  *
  * @param queue the key above the entry
  * @param id identifies the task for ever
@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
  * @param slot the number of its slot
  * @param deliveries how often it was taken
  * @param maxDeliveries after how many failed deliveries it is set aside
- * @param released how many of the deliveries ended without a failure, as in a clean shutdown
+ * @param released how many of the deliveries do not count as failures, such as one that a clean shutdown ended
  * @param delay how long the consumers wait before they take this version; whole milliseconds
  * @param consumer the name of the ticket of the client that has taken it
  * @param payload the payload; empty if it is so large that it has an entry of its own
@@ -47,13 +47,16 @@ record StoredTask(
     static final Comparator<StoredTask> OLDEST_FIRST =
             Comparator.comparingLong(StoredTask::order).thenComparing(StoredTask::id);
 
+    /** The highest limit of deliveries that a task can have. */
+    static final int MAX_DELIVERIES = 1_000;
+
     private static final Pattern NAME = Pattern.compile("~([0-9a-f]+-[0-9]+)\\.([0-9]{1,9})");
 
-    /** The first format ends before the released deliveries and the delay. */
-    private static final Pattern HEADING = Pattern.compile("quorate task [12] ([0-9]{1,18}) ([0-9]{1,4}) ([0-9]{1,9})"
-            + " ([0-9]{1,9}) (\\S+) (here|apart)(?: ([0-9]{1,9}) ([0-9]{1,9}))?");
+    /** Not {@link io.quorate.recipe.Fields}, which holds only text: any bytes follow this line. */
+    private static final Pattern HEADING = Pattern.compile("quorate task 2 ([0-9]{1,18}) ([0-9]{1,4}) ([0-9]{1,9})"
+            + " ([0-9]{1,9}) (\\S+) (here|apart) ([0-9]{1,9}) ([0-9]{1,9})");
 
-    private static final String NOBODY = "-";
+    private static final String NO_CONSUMER = "-";
 
     /** Reads an entry; empty if it is no task, or one of a release that this one does not know. */
     static Optional<StoredTask> read(Entry entry) {
@@ -81,9 +84,9 @@ record StoredTask(
                 Integer.parseInt(heading.group(2)),
                 Integer.parseInt(heading.group(3)),
                 Integer.parseInt(heading.group(4)),
-                heading.group(7) == null ? 0 : Integer.parseInt(heading.group(7)),
-                Duration.ofMillis(heading.group(8) == null ? 0 : Long.parseLong(heading.group(8))),
-                Optional.of(heading.group(5)).filter(consumer -> !consumer.equals(NOBODY)),
+                Integer.parseInt(heading.group(7)),
+                Duration.ofMillis(Long.parseLong(heading.group(8))),
+                Optional.of(heading.group(5)).filter(consumer -> !consumer.equals(NO_CONSUMER)),
                 Optional.of(payload).filter(here -> heading.group(6).equals("here"))));
     }
 
@@ -101,7 +104,7 @@ record StoredTask(
                         Integer.toString(slot),
                         Integer.toString(deliveries),
                         Integer.toString(maxDeliveries),
-                        consumer.orElse(NOBODY),
+                        consumer.orElse(NO_CONSUMER),
                         payload.isPresent() ? "here" : "apart",
                         Integer.toString(released),
                         delay.toMillis() + "\n")
@@ -142,7 +145,7 @@ record StoredTask(
     }
 
     /** Returns whether the task is set aside unless its present consumer finishes or releases it. */
-    boolean isWornOut() {
+    boolean isExhausted() {
         return failures() >= maxDeliveries;
     }
 }

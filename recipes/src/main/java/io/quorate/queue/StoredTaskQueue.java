@@ -4,26 +4,33 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.Bytes;
 import io.quorate.TimeoutExceededException;
+import io.quorate.queue.TakeRequest.Mode;
 import io.quorate.recipe.RecipeContext;
+import io.quorate.spi.Session;
+import io.quorate.spi.SessionState;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /** A task queue whose tasks are entries. */
 final class StoredTaskQueue implements TaskQueue {
 
     private static final String LOOK_FIRST = "look at the queue's view() before you repeat it";
 
+    /** A timeout below this one may be too short for the round trips that join the consumers and take a task. */
+    private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(1);
+
     private final RecipeContext context;
     private final TaskQueues queues;
     private final TaskStore store;
-    private final TaskQueueOptions options;
+    private final TaskQueueSettings settings;
 
-    StoredTaskQueue(RecipeContext context, TaskQueues queues, TaskStore store, TaskQueueOptions options) {
+    StoredTaskQueue(RecipeContext context, String name, TaskQueueSettings settings) {
+        context.ensureNotClosed();
         this.context = context;
-        this.queues = queues;
-        this.store = store;
-        this.options = requireNonNull(options, "options");
+        this.queues = context.shared(TaskQueues.class, TaskQueues::new);
+        this.store = queues.store(name);
+        this.settings = settings;
     }
 
     @Override
@@ -33,31 +40,53 @@ final class StoredTaskQueue implements TaskQueue {
 
     @Override
     public void put(Bytes payload) throws InterruptedException {
-        context.awaitChange("putting a task into " + this, LOOK_FIRST, () -> store.put(payload, options));
+        context.awaitChange("putting a task into " + this, LOOK_FIRST, () -> store.put(payload, settings));
     }
 
     @Override
     public CompletableFuture<Void> putAsync(Bytes payload) {
-        return context.onCallbackExecutor(store.put(payload, options));
+        return context.onCallbackExecutor(store.put(payload, settings));
     }
 
     @Override
-    public Optional<TaskLease> take(Duration atMost) throws InterruptedException {
-        requireNonNull(atMost, "atMost");
-        context.ensureNotInEventLoop();
-        try {
-            return Optional.of(context.await(
-                    atMost,
-                    () -> queues.take(store, options, Runnable::run),
-                    () -> new TimeoutExceededException("taking a task", atMost, "there was none")));
-        } catch (TimeoutExceededException e) {
-            return Optional.empty();
+    public TaskLease take(Duration timeout) throws InterruptedException {
+        requireNonNull(timeout, "timeout");
+        Duration left = timeout;
+        if (timeout.compareTo(SHORT_TIMEOUT) < 0 && (!isPositive(timeout) || isConnected())) {
+            long begun = context.ticker().nanos();
+            try {
+                return context.await("taking a task of " + this, () -> submit(Mode.UNCHECKED, Runnable::run));
+            } catch (TimeoutExceededException none) {
+                left = isPositive(timeout) ? timeout.minusNanos(context.ticker().nanos() - begun) : Duration.ZERO;
+                if (!isPositive(left)) {
+                    throw timedOut(timeout);
+                }
+            }
         }
+        return context.await(left, () -> submit(Mode.WAITING, Runnable::run), () -> timedOut(timeout));
+    }
+
+    private static boolean isPositive(Duration duration) {
+        return duration.compareTo(Duration.ZERO) > 0;
+    }
+
+    private boolean isConnected() {
+        Session session = context.openSession();
+        return session != null && session.state() == SessionState.CONNECTED;
+    }
+
+    private TimeoutExceededException timedOut(Duration timeout) {
+        return new TimeoutExceededException(
+                "taking a task of " + this, timeout, isConnected() ? "none arrived" : "the backend is not connected");
     }
 
     @Override
     public CompletableFuture<TaskLease> takeAsync() {
-        return queues.take(store, options, context.callbackExecutor()::executeNow);
+        return submit(Mode.WAITING, context.callbackExecutor()::executeNow);
+    }
+
+    private CompletableFuture<TaskLease> submit(Mode mode, Executor completion) {
+        return queues.submit(store, new TakeRequest(settings, mode, completion));
     }
 
     @Override

@@ -6,11 +6,13 @@ import io.quorate.spi.WatchBatch;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -27,11 +29,13 @@ import java.util.stream.Stream;
  */
 final class TaskBoard {
 
-    /** The time that a consumer leaves a task to the next one before it in turn. */
-    static final Duration PATIENCE = Duration.ofMillis(10);
+    /** How long a consumer leaves a task to the one that ranks before it. */
+    static final Duration FALLBACK_DELAY = Duration.ofMillis(10);
 
     private final OrderedTickets<String> tickets;
     private final Map<Key, Seen> tasks = new HashMap<>();
+
+    private final FailureHistory history = new FailureHistory();
 
     /** When the consumers last had a reason to try the same task at once. */
     private long contendedNanos;
@@ -48,6 +52,7 @@ final class TaskBoard {
     void apply(WatchBatch batch, long nowNanos) {
         Map<String, Seen> delayed = new HashMap<>();
         delayed().forEach(seen -> delayed.put(seen.task().id(), seen));
+        Set<String> gone = ids();
         if (batch.initial()) {
             tasks.clear();
         }
@@ -57,10 +62,16 @@ final class TaskBoard {
                 StoredTask.read(put.entry()).ifPresent(task -> add(task, delayed, nowNanos));
             }
         }
+        gone.removeAll(ids());
+        gone.forEach(id -> history.removed(id, nowNanos));
         List<String> before = tickets.list();
         if (tickets.apply(batch) && !tickets.list().containsAll(before)) {
             contended(nowNanos);
         }
+    }
+
+    private Set<String> ids() {
+        return tasks.values().stream().map(seen -> seen.task().id()).collect(Collectors.toCollection(HashSet::new));
     }
 
     /**
@@ -81,8 +92,29 @@ final class TaskBoard {
         tasks.remove(task.key());
     }
 
+    /** Records that this client has finished a task. */
+    void finished(StoredTask task) {
+        remove(task);
+        history.succeeded();
+    }
+
+    /** Records that a task has failed on this client. */
+    void failed(StoredTask task, long nowNanos) {
+        history.failed(task, nowNanos);
+    }
+
+    /** Returns whether the next failure of a free task on this client would not count. See {@link FailureHistory}. */
+    boolean isSuspect(StoredTask task, long nowNanos) {
+        return history.isSuspect(task, tickets.size() > 1, nowNanos);
+    }
+
+    private Duration extraDelay(StoredTask task, long nowNanos) {
+        return history.extraDelay(task, tickets.size() > 1, nowNanos);
+    }
+
     /**
-     * Lets this client wait for its turn again, because it has lost a race or a consumer has left tasks to all others.
+     * Restarts the fallback delays of this client, because it has lost a race or a consumer has left tasks to all
+     * others.
      */
     void contended(long nowNanos) {
         contendedNanos = nowNanos;
@@ -94,25 +126,36 @@ final class TaskBoard {
     List<StoredTask> due(String consumer, long nowNanos) {
         int count = Math.max(1, tickets.size());
         int own = tickets.list().indexOf(consumer);
-        return free().filter(seen -> nowNanos - seen.readyNanos() >= 0)
+        return available(nowNanos)
                 .sorted(Comparator.comparing(Seen::task, StoredTask.OLDEST_FIRST))
                 .takeWhile(seen -> Math.min(nowNanos - seen.readyNanos(), nowNanos - contendedNanos)
-                        >= patienceNanos(
+                        >= fallbackNanos(
                                 Math.floorMod(seen.task().slot() + seen.task().deliveries() - own, count)))
                 .map(Seen::task)
                 .toList();
     }
 
+    /** Returns whether a task is due for this client, or will be after its fallback delay. */
+    boolean hasAvailableTask(long nowNanos) {
+        return available(nowNanos).findAny().isPresent();
+    }
+
+    private Stream<Seen> available(long nowNanos) {
+        return free(nowNanos).filter(seen -> nowNanos - seen.readyNanos() >= 0);
+    }
+
     /** Returns after which time a task may be due although nothing has changed; empty if no task is free. */
     Optional<Duration> untilDue(long nowNanos) {
-        return free().map(seen -> seen.readyNanos() - nowNanos)
-                .map(nanos -> nanos > 0 ? Duration.ofNanos(nanos) : PATIENCE)
+        return free(nowNanos)
+                .map(seen -> seen.readyNanos() - nowNanos)
+                .map(nanos -> nanos > 0 ? Duration.ofNanos(nanos) : FALLBACK_DELAY)
                 .min(Comparator.naturalOrder());
     }
 
     /** Returns whether an older task than the given one is free and has no delay. */
-    boolean hasFreeTaskBefore(StoredTask task) {
-        return free().map(Seen::task)
+    boolean hasFreeTaskBefore(StoredTask task, long nowNanos) {
+        return available(nowNanos)
+                .map(Seen::task)
                 .anyMatch(other -> other.delay().isZero() && StoredTask.OLDEST_FIRST.compare(other, task) < 0);
     }
 
@@ -141,20 +184,26 @@ final class TaskBoard {
         return tasks.values().stream().filter(seen -> !seen.task().delay().isZero());
     }
 
-    /** Returns the tasks that are not set aside and have no consumer. A ticket that is gone never returns. */
-    private Stream<Seen> free() {
+    /**
+     * Returns the tasks that are not set aside and have no consumer, each with the time from which this client may take
+     * it. A ticket that is gone never returns.
+     */
+    private Stream<Seen> free(long nowNanos) {
         Set<String> consumers = Set.copyOf(tickets.list());
         return tasks.values().stream()
-                .filter(seen -> !seen.task().isWornOut())
+                .filter(seen -> !seen.task().isExhausted())
                 .filter(seen ->
-                        seen.task().consumer().filter(consumers::contains).isEmpty());
+                        seen.task().consumer().filter(consumers::contains).isEmpty())
+                .map(seen -> new Seen(
+                        seen.task(),
+                        seen.readyNanos() + extraDelay(seen.task(), nowNanos).toNanos()));
     }
 
     /**
-     * Returns how long a consumer waits that is at some place in the turn. The places double with each step, so that
-     * the last one need not wait long.
+     * Returns how long a consumer of some rank waits. Each step admits twice as many ranks, so that the last one need
+     * not wait long.
      */
-    private static long patienceNanos(int place) {
-        return PATIENCE.toNanos() * (Integer.SIZE - Integer.numberOfLeadingZeros(place));
+    private static long fallbackNanos(int rank) {
+        return FALLBACK_DELAY.toNanos() * (Integer.SIZE - Integer.numberOfLeadingZeros(rank));
     }
 }

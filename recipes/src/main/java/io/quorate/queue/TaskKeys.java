@@ -3,11 +3,11 @@ package io.quorate.queue;
 import io.quorate.Key;
 import java.util.List;
 
-/** Where the data of a task queue is; see the package. */
-public final class TaskKeys {
+/** The keys of one task queue. The package comment shows their layout. */
+final class TaskKeys {
 
     /** The longest path from the root to a key that has children. */
-    public static final String LONGEST_PATH = "/tasks/taken";
+    static final String LONGEST_PATH = "/tasks/taken";
 
     private final Key root;
     private final Key tasks;
@@ -16,8 +16,7 @@ public final class TaskKeys {
     private final Key slots;
     private final Key payloads;
 
-    /** Creates the keys below a root. */
-    public TaskKeys(Key root) {
+    TaskKeys(Key root) {
         this.root = root;
         this.tasks = root.child("tasks");
         this.open = tasks.child("open");

@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A task that this consumer works on. While {@link #isHeld()} is true, no other consumer has it.
  *
- * <p>Finish a task with {@link #done()} or {@link #done(Commit)}. {@link #close()} gives back a task that is not done,
- * so use try-with-resources: a body that throws returns its task to the queue. That counts as a failure;
+ * <p>Finish a task with {@link #done()} or {@link #done(Commit)}. {@link #close()} returns a task that is not done to
+ * the queue, so use try-with-resources: work that throws does not lose its task. That counts as a failure;
  * {@link #release()} and closing the client do not.
  *
  * <p>The {@linkplain #token() token} is greater than that of every earlier consumer of the task.
@@ -66,25 +66,25 @@ public interface TaskLease extends Lease, AutoCloseable {
     CompletableFuture<CommitResult> doneAsync(Commit result);
 
     /**
-     * Gives the task back as failed, if it is neither done nor lost. It is delivered again after its
-     * {@linkplain TaskQueueOptions.Builder#retryDelay delay}, or set aside. Idempotent.
+     * Returns the task to the queue as failed, if it is neither done nor lost. It is delivered again after its
+     * {@linkplain TaskQueue.Builder#retryDelay delay}, or set aside. Idempotent.
      *
      * <p>The lease has ended when this returns. The future completes once the backend has confirmed it or the session
      * has ended; it never fails.
      */
     CompletableFuture<Void> closeAsync();
 
-    /** Gives the task back as {@link #closeAsync()} does, without waiting for the backend. */
+    /** Returns the task as {@link #closeAsync()} does, without waiting for the backend. */
     @Override
     void close();
 
     /**
-     * Gives the task back without a failure, for example because this consumer stops. Another consumer can have it at
-     * once, and this delivery does not count towards {@link TaskQueueOptions#maxDeliveries()}. Otherwise like
+     * Releases the task without a failure, for example because this consumer stops. Another consumer can have it at
+     * once, and this delivery does not count towards {@link TaskQueue.Builder#maxDeliveries}. Otherwise like
      * {@link #closeAsync()}.
      */
     CompletableFuture<Void> releaseAsync();
 
-    /** Gives the task back as {@link #releaseAsync()} does, without waiting for the backend. */
+    /** Releases the task as {@link #releaseAsync()} does, without waiting for the backend. */
     void release();
 }

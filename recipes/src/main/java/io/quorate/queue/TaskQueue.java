@@ -1,14 +1,17 @@
 package io.quorate.queue;
 
 import static io.quorate.internal.Printable.printable;
+import static java.util.Objects.requireNonNull;
 
 import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
 import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
+import io.quorate.SessionClosedException;
 import io.quorate.TimeoutExceededException;
 import io.quorate.TooLargeException;
 import io.quorate.internal.Printable;
+import io.quorate.recipe.RecipeHost;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -21,12 +24,12 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p><b>This is not a message queue</b>, see the {@linkplain io.quorate.queue package}.
  *
- * <p>If a consumer crashes, is cut off or gives a task back, another one gets the task. A task can therefore be worked
- * on more than once. Only a result that is committed together with the {@linkplain TaskLease#done(io.quorate.Commit)
+ * <p>If a consumer crashes, is cut off or returns a task, another one gets the task. A task can therefore be worked on
+ * more than once. Only a result that is committed together with the {@linkplain TaskLease#done(io.quorate.Commit)
  * removal of the task} is stored exactly once.
  *
  * <p>Consumers take the oldest task that is free. A task that has failed repeatedly waits for its
- * {@linkplain TaskQueueOptions.Builder#retryDelay delay}, and younger tasks overtake it meanwhile.
+ * {@linkplain Builder#retryDelay delay}, and younger tasks overtake it meanwhile.
  *
  * <p>Safe for use by many threads. Blocking methods must not be called on an event loop and throw
  * {@link IllegalStateException} there.
@@ -38,6 +41,18 @@ public interface TaskQueue {
 
     /** The most bytes in the payload of a task. */
     int MAX_PAYLOAD_BYTES = 16 * 1024;
+
+    /** The key above all task queues. */
+    Key ROOT = Key.of("/tasks");
+
+    /**
+     * Returns a builder with the defaults.
+     *
+     * @param name the name of the queue, which all clients on the same backend and namespace share
+     */
+    static Builder builder(String name) {
+        return new Builder(name);
+    }
 
     /** Returns the name of the queue. */
     String name();
@@ -65,14 +80,34 @@ public interface TaskQueue {
     /**
      * Takes a task, and waits for one at most for the given time. Waiting costs the backend nothing.
      *
-     * @param atMost how long to wait, including the round trips to the backend. If it is shorter than those, the result
-     *     is empty although there are tasks
-     * @return the task, or empty if the time is over: there was none, or the backend did not answer
+     * <p>A timeout below one second may be too short for the round trips. The call then asks the backend first, as
+     * {@code tryAcquire()} of a lock does, which may take up to the operation timeout. So it delivers an available task
+     * even with a timeout of zero. A positive timeout is not extended while the client has no connection.
+     *
+     * @param timeout how long to wait; zero or less takes only a task that is available now
+     * @throws TimeoutExceededException if the time is over: there was no task, or the backend did not answer
      * @throws BackendUnavailableException if no session could be opened, or the backend takes no writes; no task was
      *     taken
+     * @throws SessionClosedException if the client is closed
      * @throws InterruptedException if the thread is interrupted while it waits; no task was taken
      */
-    Optional<TaskLease> take(Duration atMost) throws InterruptedException;
+    TaskLease take(Duration timeout) throws InterruptedException;
+
+    /**
+     * Takes a task as {@link #take} does, but returns empty if the time is over.
+     *
+     * @throws BackendUnavailableException if no session could be opened, or the backend takes no writes; no task was
+     *     taken
+     * @throws SessionClosedException if the client is closed
+     * @throws InterruptedException if the thread is interrupted while it waits; no task was taken
+     */
+    default Optional<TaskLease> poll(Duration timeout) throws InterruptedException {
+        try {
+            return Optional.of(take(timeout));
+        } catch (TimeoutExceededException e) {
+            return Optional.empty();
+        }
+    }
 
     /**
      * Takes a task without blocking, and waits for one as long as it takes. The future completes on the callback
@@ -104,7 +139,7 @@ public interface TaskQueue {
      */
     boolean putBack(Task task) throws InterruptedException;
 
-    /** Does the same as {@link #putBack} without blocking. The future completes on the callback executor. */
+    /** Puts a task back as {@link #putBack} does, without blocking. The future completes on the callback executor. */
     CompletableFuture<Boolean> putBackAsync(Task task);
 
     /**
@@ -126,7 +161,7 @@ public interface TaskQueue {
      * @param key the entry that stands for the task; each change of the task gives it another one
      * @param payload the payload
      * @param deliveries how often consumers have received the task
-     * @param since when the task was put, taken, given back or put back, by the backend's wall clock; for display
+     * @param since when the task was put, taken, returned or put back, by the backend's wall clock; for display
      * @param consumer the owner name of the client that works on it, if any
      */
     record Task(Key key, Bytes payload, int deliveries, Instant since, Optional<String> consumer) {
@@ -156,6 +191,98 @@ public interface TaskQueue {
             waiting = List.copyOf(waiting);
             taken = List.copyOf(taken);
             setAside = List.copyOf(setAside);
+        }
+    }
+
+    /**
+     * Builds a {@link TaskQueue}. The capacity and the number of deliveries apply to the tasks that this client puts,
+     * the other settings to the tasks that it takes.
+     *
+     * <p>A setter throws {@link IllegalArgumentException} for a value out of its range. Reusable, but not thread-safe.
+     */
+    final class Builder {
+
+        private static final Duration MAX_DELAY = Duration.ofDays(1);
+        private static final Duration MAX_TIMEOUT = Duration.ofDays(365);
+
+        private final String name;
+        private int capacity = MAX_TASKS;
+        private int maxDeliveries = 30;
+        private Duration firstRetryDelay = Duration.ofSeconds(1);
+        private Duration longestRetryDelay = Duration.ofSeconds(30);
+        private Optional<Duration> processingTimeout = Optional.empty();
+
+        private Builder(String name) {
+            this.name = requireNonNull(name, "name");
+        }
+
+        /**
+         * Sets how many tasks the queue can have; 1 to {@value TaskQueue#MAX_TASKS}, which is the default. Use the same
+         * number in all clients that put tasks.
+         */
+        public Builder capacity(int value) {
+            this.capacity = inRange("capacity", value, 1, MAX_TASKS);
+            return this;
+        }
+
+        /**
+         * Sets after how many failed deliveries a task is set aside; 1 to 1,000, and 30 by default. With the default
+         * delays, a task that always fails is set aside after 12 minutes.
+         *
+         * <p>The first failure of a task always counts. Further ones do not while their consumer finishes no task at
+         * all, and others do or have not tried this task yet. So a broken instance cannot get good tasks set aside.
+         */
+        public Builder maxDeliveries(int value) {
+            this.maxDeliveries = inRange("number of deliveries", value, 1, StoredTask.MAX_DELIVERIES);
+            return this;
+        }
+
+        /**
+         * Sets how long a task waits that has failed on this client. After its first failure, a task is delivered again
+         * at once. After the second one it waits for the first delay, which then doubles with each failure. The delay
+         * applies to all consumers.
+         *
+         * @param first 0 to 1 day, in whole milliseconds; 1 second by default. With 0, a task never waits
+         * @param longest the first delay to 1 day; 30 seconds by default
+         */
+        public Builder retryDelay(Duration first, Duration longest) {
+            inRange("first retry delay", first, Duration.ZERO, MAX_DELAY);
+            this.longestRetryDelay = inRange("longest retry delay", longest, first, MAX_DELAY);
+            this.firstRetryDelay = first;
+            return this;
+        }
+
+        /**
+         * Sets how long this client may keep a task; 1 millisecond to 365 days, no limit by default. After that the
+         * lease is lost with the cause {@code DEADLINE_PASSED}, and the delivery has failed. The thread that works on
+         * the task is not interrupted.
+         */
+        public Builder processingTimeout(Duration value) {
+            this.processingTimeout =
+                    Optional.of(inRange("processing timeout", value, Duration.ofMillis(1), MAX_TIMEOUT));
+            return this;
+        }
+
+        /**
+         * Returns the queue. Sends no request.
+         *
+         * @throws io.quorate.InvalidKeyException if the name breaks the grammar of keys
+         * @throws SessionClosedException if the client is closed
+         */
+        public TaskQueue build(RecipeHost host) {
+            return new StoredTaskQueue(
+                    host.context(),
+                    name,
+                    new TaskQueueSettings(
+                            capacity, maxDeliveries, firstRetryDelay, longestRetryDelay, processingTimeout));
+        }
+
+        private static <T extends Comparable<T>> T inRange(String what, T value, T least, T most) {
+            if (requireNonNull(value, what).compareTo(least) < 0 || value.compareTo(most) > 0) {
+                throw new IllegalArgumentException(
+                        "the " + what + " must be " + least + " to " + most + ", but is " + value);
+            }
+            return value;
         }
     }
 }

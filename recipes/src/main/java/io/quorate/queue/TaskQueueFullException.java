@@ -10,7 +10,7 @@ public final class TaskQueueFullException extends QuorateException {
     private final int setAside;
 
     /**
-     * Creates it.
+     * Creates an exception whose message says how to make room.
      *
      * @param name the name of the queue
      * @param capacity the most tasks that it can have

@@ -6,11 +6,10 @@ import io.quorate.recipe.RecipeContext;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The task queues of one client. All callers that take tasks of the same queue share one place among its consumers. */
-public final class TaskQueues {
+/** The state that all task queues of one client share. Safe for use by many threads. */
+final class TaskQueues {
 
     private final RecipeContext context;
     private final AtomicLong ids = new AtomicLong();
@@ -18,29 +17,43 @@ public final class TaskQueues {
     /** The takers that have something to do, or had until a moment ago, by the root of their queue. */
     private final ConcurrentMap<Key, TaskTaker> takers = new ConcurrentHashMap<>();
 
-    /** Creates it without a queue. */
-    public TaskQueues(RecipeContext context) {
+    TaskQueues(RecipeContext context) {
         this.context = context;
     }
 
-    /** Returns the queue of a name. */
-    public TaskQueue get(String name, TaskKeys keys, TaskQueueOptions options) {
-        return new StoredTaskQueue(context, this, new TaskStore(context, name, keys, ids), options);
+    /** Returns the store of a queue. */
+    TaskStore store(String name) {
+        return new TaskStore(
+                context, name, new TaskKeys(context.key(TaskQueue.ROOT, name, TaskKeys.LONGEST_PATH)), ids);
     }
 
-    /**
-     * Waits for a task and takes it.
-     *
-     * @param completion completes the future
-     */
-    CompletableFuture<TaskLease> take(TaskStore store, TaskQueueOptions options, Executor completion) {
-        Key root = store.keys().root();
+    /** Passes a request to the client's only taker of a queue, and starts one if there is none. */
+    CompletableFuture<TaskLease> submit(TaskStore store, TakeRequest request) {
         try {
-            return takers.computeIfAbsent(
-                            root, key -> new TaskTaker(context, store, taker -> takers.remove(key, taker)))
-                    .take(options, completion);
+            takerOf(store).submit(request);
         } catch (SessionClosedException e) {
-            return CompletableFuture.failedFuture(e);
+            request.fail(e);
         }
+        return request.result();
+    }
+
+    private TaskTaker takerOf(TaskStore store) {
+        Key root = store.keys().root();
+        TaskTaker known = takers.get(root);
+        if (known != null) {
+            return known;
+        }
+        TaskTaker created = new TaskTaker(context, this, store);
+        known = takers.putIfAbsent(root, created);
+        if (known != null) {
+            return known;
+        }
+        created.start();
+        return created;
+    }
+
+    /** Forgets the taker of a queue, which is about to close because it is idle. */
+    void forgetTaker(TaskStore store) {
+        takers.remove(store.keys().root());
     }
 }

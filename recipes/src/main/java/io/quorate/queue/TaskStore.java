@@ -13,7 +13,6 @@ import io.quorate.Key;
 import io.quorate.Op;
 import io.quorate.TooLargeException;
 import io.quorate.lease.TicketNote;
-import io.quorate.recipe.Backoff;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeKeys;
@@ -54,7 +53,7 @@ final class TaskStore {
     private final AtomicLong ids;
 
     /**
-     * Creates it.
+     * Creates the store of a queue. Sends no request.
      *
      * @param ids counts the tasks that the client has put, into any queue
      */
@@ -76,12 +75,12 @@ final class TaskStore {
     // ---- putting
 
     /** Adds a task; fails if there is no room. */
-    CompletableFuture<Void> put(Bytes payload, TaskQueueOptions options) {
+    CompletableFuture<Void> put(Bytes payload, TaskQueueSettings settings) {
         if (payload.size() > TaskQueue.MAX_PAYLOAD_BYTES) {
             throw new TooLargeException(
                     "bytes in a task of queue '" + name + "'", TaskQueue.MAX_PAYLOAD_BYTES, payload.size());
         }
-        return context.call(session -> new Putting(session, payload, options).attempt(ATTEMPTS));
+        return context.call(session -> new Putting(session, payload, settings).attempt(ATTEMPTS));
     }
 
     /** The search for a slot on one session. */
@@ -89,12 +88,12 @@ final class TaskStore {
 
         private final Session session;
         private final Bytes payload;
-        private final TaskQueueOptions options;
+        private final TaskQueueSettings settings;
 
-        Putting(Session session, Bytes payload, TaskQueueOptions options) {
+        Putting(Session session, Bytes payload, TaskQueueSettings settings) {
             this.session = session;
             this.payload = payload;
-            this.options = options;
+            this.settings = settings;
         }
 
         CompletableFuture<Void> attempt(int attempts) {
@@ -108,7 +107,7 @@ final class TaskStore {
         /** Returns a slot that is far from those of the tasks that this client has put before. */
         private int scattered(long number) {
             int hash = (int) (session.id().value() + number) * 0x9E3779B9;
-            return (int) ((Integer.toUnsignedLong(hash) * options.capacity()) >>> Integer.SIZE);
+            return (int) ((Integer.toUnsignedLong(hash) * settings.capacity()) >>> Integer.SIZE);
         }
 
         private CompletableFuture<Void> commit(long number, int slot) {
@@ -126,7 +125,7 @@ final class TaskStore {
                     Instant.EPOCH,
                     slot,
                     0,
-                    options.maxDeliveries(),
+                    settings.maxDeliveries(),
                     0,
                     Duration.ZERO,
                     Optional.empty(),
@@ -144,8 +143,8 @@ final class TaskStore {
                     .thenCompose(listing -> {
                         Map<Key, Entry> taken = new HashMap<>();
                         listing.entries().forEach(entry -> taken.put(entry.key(), entry));
-                        Optional<Integer> free = IntStream.range(0, options.capacity())
-                                .mapToObj(offset -> (first + offset) % options.capacity())
+                        Optional<Integer> free = IntStream.range(0, settings.capacity())
+                                .mapToObj(offset -> (first + offset) % settings.capacity())
                                 .filter(slot -> !taken.containsKey(keys.slot(slot)))
                                 .findFirst();
                         return free.map(slot -> commit(number, slot)).orElseGet(() -> reclaim(number, taken));
@@ -161,13 +160,13 @@ final class TaskStore {
                 Tasks tasks = new Tasks(snapshot);
                 Set<Integer> used = new HashSet<>();
                 tasks.all.forEach(task -> used.add(task.slot()));
-                for (int slot = 0; slot < options.capacity(); slot++) {
+                for (int slot = 0; slot < settings.capacity(); slot++) {
                     Entry abandoned = taken.get(keys.slot(slot));
                     if (abandoned != null && !used.contains(slot) && tasks.isComplete) {
                         return commit(number, slot, new Op.Update(abandoned.key(), null, abandoned.modRevision()));
                     }
                 }
-                return CompletableFuture.failedFuture(new TaskQueueFullException(name, options.capacity(), (int)
+                return CompletableFuture.failedFuture(new TaskQueueFullException(name, settings.capacity(), (int)
                         tasks.all.stream().filter(tasks::isSetAside).count()));
             });
         }
@@ -181,20 +180,16 @@ final class TaskStore {
     }
 
     /** Returns the version of a task whose delivery has failed. It waits for its next delivery, or is set aside. */
-    StoredTask failed(StoredTask task, TaskQueueOptions options) {
-        return task.isWornOut()
+    StoredTask failed(StoredTask task, TaskQueueSettings settings) {
+        return task.isExhausted()
                 ? task.next(keys.taken(), task.deliveries(), task.released(), Duration.ZERO, Optional.empty())
-                : delayed(task, retryDelay(task.failures(), options));
+                : delayed(task, settings.retryDelay(task.failures()));
     }
 
-    /** The first retry follows at once. Then the delay doubles with each failure. */
-    private static Duration retryDelay(int failures, TaskQueueOptions options) {
-        Backoff backoff = new Backoff(options.firstRetryDelay(), options.longestRetryDelay());
-        Duration delay = Duration.ZERO;
-        for (int failure = 2; failure <= failures; failure++) {
-            delay = backoff.next();
-        }
-        return delay;
+    /** Returns the version of a task whose failure does not count, because its consumer is probably at fault. */
+    StoredTask failedOnSuspect(StoredTask task, TaskQueueSettings settings) {
+        Duration delay = settings.retryDelay(task.deliveries()).truncatedTo(ChronoUnit.MILLIS);
+        return task.next(keys.open(), task.deliveries(), task.released() + 1, delay, Optional.empty());
     }
 
     /** Returns the version of a task that waits for some time before its next delivery. */
@@ -203,7 +198,7 @@ final class TaskStore {
         return task.next(keys.open(), task.deliveries(), task.released(), stored, Optional.empty());
     }
 
-    /** Returns the version of a task that its consumer gives back without a failure. */
+    /** Returns the version of a task that its consumer releases without a failure. */
     StoredTask released(StoredTask task) {
         return waiting(task, task.deliveries(), task.released() + 1);
     }
@@ -232,25 +227,25 @@ final class TaskStore {
 
     /** Commits the removal of a task together with other guards and changes, which come first in the commit. */
     CompletableFuture<CommitResult> remove(Session session, StoredTask task, List<Guard> guards, List<Op> changes) {
-        List<Key> doomed = new ArrayList<>(List.of(task.key(), keys.slot(task.slot())));
+        List<Key> obsolete = new ArrayList<>(List.of(task.key(), keys.slot(task.slot())));
         if (task.payload().isEmpty()) {
-            doomed.add(keys.payload(task.id()));
+            obsolete.add(keys.payload(task.id()));
         }
-        return remove(session, doomed, guards, changes);
+        return remove(session, obsolete, guards, changes);
     }
 
     private CompletableFuture<CommitResult> remove(
-            Session session, List<Key> doomed, List<Guard> guards, List<Op> changes) {
+            Session session, List<Key> obsolete, List<Guard> guards, List<Op> changes) {
         List<Op> all = new ArrayList<>(changes);
-        doomed.forEach(key -> all.add(new Op.Delete(key, Op.ANY_REVISION)));
+        obsolete.forEach(key -> all.add(new Op.Delete(key, Op.ANY_REVISION)));
         return session.commit(new Commit(guards, all)).exceptionallyCompose(failure -> {
             // An operator may have deleted a part of the task, but without its first entry there is no task.
             if (Failures.of(failure) instanceof CommitFailedException refused
                     && refused.reason() == Reason.NO_SUCH_KEY
-                    && doomed.indexOf(refused.key()) > 0) {
+                    && obsolete.indexOf(refused.key()) > 0) {
                 return remove(
                         session,
-                        doomed.stream()
+                        obsolete.stream()
                                 .filter(key -> !key.equals(refused.key()))
                                 .toList(),
                         guards,
@@ -327,7 +322,7 @@ final class TaskStore {
         }
 
         boolean isSetAside(StoredTask task) {
-            return task.isWornOut() && owner(task).isEmpty();
+            return task.isExhausted() && owner(task).isEmpty();
         }
     }
 
@@ -345,7 +340,7 @@ final class TaskStore {
         List<TaskQueue.Task> setAside = new ArrayList<>();
         for (StoredTask task : tasks.all) {
             Optional<String> owner = tasks.owner(task);
-            List<TaskQueue.Task> list = owner.isPresent() ? taken : task.isWornOut() ? setAside : waiting;
+            List<TaskQueue.Task> list = owner.isPresent() ? taken : task.isExhausted() ? setAside : waiting;
             list.add(new TaskQueue.Task(
                     task.key(),
                     task.payload().orElseGet(() -> values.getOrDefault(keys.payload(task.id()), Bytes.EMPTY)),

@@ -4,19 +4,22 @@ import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.CommitFailedException;
 import io.quorate.Entry;
+import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.QuorateException;
 import io.quorate.SessionClosedException;
 import io.quorate.Subscription;
+import io.quorate.TimeoutExceededException;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.lease.GrantRule;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.WaitQueue;
-import io.quorate.recipe.CallbackExecutor;
+import io.quorate.queue.TakeRequest.Mode;
 import io.quorate.recipe.Failures;
+import io.quorate.recipe.Recipe;
 import io.quorate.recipe.RecipeContext;
-import io.quorate.recipe.SerialExecutor;
 import io.quorate.recipe.Timer;
+import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
@@ -27,23 +30,21 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Takes tasks from one queue for all callers of one client.
+ * Takes tasks from one queue for all callers of one client. It closes itself when it has been idle for some seconds.
  *
- * <p>The client has one place among the consumers, a ticket, which it keeps as long as it takes or holds tasks. It
- * watches the queue while a caller waits. If it is the only consumer and knows several tasks, it stops watching and
- * takes them one after another, so that each costs one request. That keeps the order: a consumer that joins takes the
- * first of these tasks, and this client then fails to take it and reads the queue again.
+ * <p>The client has one ticket among the consumers, which it keeps as long as it takes or holds tasks. It watches the
+ * queue while a caller waits. If it is the only consumer and knows several tasks, it stops watching and takes them one
+ * after another, so that each costs one request. That keeps the order: a consumer that joins takes the first of these
+ * tasks, and this client then fails to take it and reads the queue again.
  *
- * <p>Confined to its flow, except for {@link #take}.
+ * <p>Confined to its serial executor, except for {@link #start} and {@link #submit}.
  */
-final class TaskTaker {
+final class TaskTaker extends Recipe {
 
     private static final Logger log = EscapingLogger.of(TaskTaker.class);
 
@@ -54,145 +55,83 @@ final class TaskTaker {
     private static final int SEVERAL = 4;
 
     /** How long the client stays ready for the next caller. */
-    private static final Duration LINGER = Duration.ofSeconds(5);
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(5);
 
     /** The longest time that a closing client spends on leaving the queue in good order. */
-    private static final Duration LONGEST_SHUTDOWN = Duration.ofSeconds(5);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     /** The most tasks whose remaining delay a closing client stores. */
     private static final int MAX_STORED_DELAYS = 100;
 
-    private final RecipeContext context;
+    private final RecipeContext client;
+    private final TaskQueues queues;
     private final TaskStore store;
-    private final Consumer<TaskTaker> onRest;
     private final WaitQueue consumers;
-    private final SerialExecutor serialExecutor;
     private final TaskBoard board;
     private final OpenTasks open;
-    private final Timer patience;
-    private final Timer rest;
-    private final Deque<Request> requests = new ArrayDeque<>();
+    private final Timer dueTimer = newTimer();
+    private final Timer idleTimer = newTimer();
+
+    private final Deque<TakeRequest> requests = new ArrayDeque<>();
 
     /** The tasks to take next, the oldest first. */
     private final Deque<StoredTask> ready = new ArrayDeque<>();
 
-    private @Nullable ConsumerPlace place;
-    private boolean joining;
+    /** Completes when the closed taker has returned all its tasks. */
+    private final CompletableFuture<Void> drained = new CompletableFuture<>();
+
+    private Subscription registration = () -> {};
+    private @Nullable ConsumerTicket ticket;
+    private boolean isJoining;
+
+    /** Whether this taker has closed for lack of work. Its successor then serves the late requests. */
+    private boolean wasIdle;
 
     /** The number of tasks that this client has begun to take, and whose outcome it does not know yet. */
     private int taking;
 
-    /** Present from the first attempt to join until the client leaves the queue. */
-    private @Nullable Subscription registration;
-
-    /** Present once the client closes. Completes when it has given back all tasks. */
-    private @Nullable CompletableFuture<Void> drained;
-
-    /**
-     * Creates it. It does nothing before the first call.
-     *
-     * @param onRest called when it has had nothing to do for some time
-     */
-    TaskTaker(RecipeContext context, TaskStore store, Consumer<TaskTaker> onRest) {
-        this.context = context;
+    TaskTaker(RecipeContext client, TaskQueues queues, TaskStore store) {
+        // The tasks of other recipes may use the queue until they have stopped, so the taker closes after them.
+        super(client.forParts(), "consumer of task queue", store.name());
+        this.client = client;
+        this.queues = queues;
         this.store = store;
-        this.onRest = onRest;
         this.consumers = WaitQueue.builder(store.name(), store.keys().open())
                 .description("the ticket among the consumers of " + store)
                 .label(LABEL)
                 .rule(all -> GrantRule.Decision.granted())
-                .build(context);
-        this.serialExecutor = new SerialExecutor(store.toString(), Runnable::run);
+                .build(client);
         this.board = new TaskBoard(store.keys().open(), now());
-        this.open = new OpenTasks(context, store, board, serialExecutor, this::changed);
-        this.patience = new Timer(context, serialExecutor);
-        this.rest = new Timer(context, serialExecutor);
+        this.open = new OpenTasks(client, store, board, serialExecutor(), this::changed);
     }
 
-    /** A caller who waits for a task. */
-    private final class Request {
-
-        private final TaskQueueOptions options;
-        private final Executor completion;
-        private final CompletableFuture<TaskLease> result = new CompletableFuture<>();
-        private @Nullable HeldTask offered;
-
-        /** Whether the result is, or is about to be, the task. */
-        private volatile boolean delivered;
-
-        /** Whether a task was given back in favour of an older one. Once is enough to bring the board up to date. */
-        private boolean hasSwapped;
-
-        Request(TaskQueueOptions options, Executor completion) {
-            this.options = options;
-            this.completion = completion;
-        }
-
-        /**
-         * Hands a task over, or gives it back: the executor may refuse it, or drop it, and the caller may have given
-         * up.
-         */
-        void deliver(HeldTask task) {
-            offered = task;
-            if (result.isDone()) {
-                task.withdraw();
-                return;
-            }
-            task.start();
-            // A request that fails withdraws its task.
-            CallbackExecutor.deliver(completion, task, () -> complete(task), result::completeExceptionally);
-        }
-
-        private void complete(HeldTask task) {
-            if (!task.isHeld()) {
-                // Lost on its way to the caller, who asked for something to work on.
-                serialExecutor.execute(() -> repeat(this));
-                return;
-            }
-            delivered = true;
-            if (!result.complete(task)) {
-                task.withdraw();
-            }
-        }
-
-        /** The caller has given up. */
-        void withdraw() {
-            requests.remove(this);
-            if (offered != null) {
-                offered.withdraw();
-            }
-        }
-
-        void fail(QuorateException cause) {
-            CallbackExecutor.complete(completion, () -> result.completeExceptionally(cause));
-        }
+    void start() {
+        begin();
     }
 
-    /**
-     * Waits for a task and takes it. To complete the future by other means gives up.
-     *
-     * @param completion completes the future
-     */
-    CompletableFuture<TaskLease> take(TaskQueueOptions options, Executor completion) {
-        Request request = new Request(options, completion);
-        request.result.whenComplete((task, failure) -> {
-            if (!request.delivered) {
-                serialExecutor.execute(() -> {
-                    request.withdraw();
-                    serve();
-                });
+    @Override
+    protected void onStart() {
+        registration = client.onCloseLast(this::closeAsync);
+    }
+
+    /** Serves a request after the earlier ones. */
+    void submit(TakeRequest request) {
+        request.onGivenUp(() -> serialExecutor().execute(() -> {
+            requests.remove(request);
+            request.withdraw();
+            serve();
+        }));
+        serialExecutor().execute(() -> {
+            if (!request.result().isDone()) {
+                requests.add(request);
             }
-        });
-        serialExecutor.execute(() -> {
-            requests.add(request);
             serve();
         });
-        return request.result;
     }
 
     /** Puts a caller in front again who did not get the task that was meant for it. */
-    private void repeat(Request request) {
-        if (!request.result.isDone()) {
+    private void repeat(TakeRequest request) {
+        if (!request.result().isDone()) {
             requests.addFirst(request);
         }
         serve();
@@ -202,17 +141,17 @@ final class TaskTaker {
 
     /** Gives tasks to the callers, or makes sure that it is called again when that may be possible. */
     private void serve() {
-        if (drained != null) {
-            drain(drained);
+        if (isClosed()) {
+            drain();
             return;
         }
         if (requests.isEmpty()) {
-            rest.set(LINGER, this::rest);
+            idleTimer.set(IDLE_TIMEOUT, this::closeIfIdle);
             return;
         }
-        rest.cancel();
-        ConsumerPlace current = place;
-        if (current == null || !current.ownership().isHeld()) {
+        idleTimer.cancel();
+        ConsumerTicket current = ticket;
+        if (current == null || !current.lease().isHeld()) {
             join();
             return;
         }
@@ -222,7 +161,7 @@ final class TaskTaker {
         }
         if (open.isCurrent()) {
             ready.clear();
-            ready.addAll(board.due(current.ticket(), now()));
+            ready.addAll(board.due(current.name(), now()));
         }
         while (!requests.isEmpty() && !ready.isEmpty()) {
             take(current, ready.remove(), requests.remove());
@@ -230,24 +169,52 @@ final class TaskTaker {
         if (requests.isEmpty()) {
             stopWatchingIfSeveralAreKnown(current);
         } else if (open.isCurrent()) {
-            board.untilDue(now()).ifPresent(wait -> patience.set(wait, this::serve));
+            board.untilDue(now()).ifPresent(wait -> dueTimer.set(wait, this::serve));
+            // A task that is being taken returns if its caller has given up.
+            if (open.isConnected() && taking == 0 && !board.hasAvailableTask(now())) {
+                List.copyOf(requests).forEach(request -> endUnlessWaiting(current, request));
+            }
         } else {
             open.watch();
         }
     }
 
+    /** Ends a request that does not wait, once the board shows all tasks that were put before the request began. */
+    private void endUnlessWaiting(ConsumerTicket by, TakeRequest request) {
+        if (request.mode() == Mode.CHECKED) {
+            requests.remove(request);
+            request.fail(new TimeoutExceededException("taking a task", Duration.ZERO, "there was none"));
+        } else if (request.mode() == Mode.UNCHECKED) {
+            request.setMode(Mode.CHECKING);
+            // The reply does not overtake the batch that shows the same tasks.
+            then(
+                    by.session().list(store.keys().open(), Listing.Content.KEYS, Read.SYNCED),
+                    listing -> {
+                        request.setMode(Mode.CHECKED);
+                        serve();
+                    },
+                    cause -> {
+                        request.setMode(Mode.UNCHECKED);
+                        if (!by.session().state().isTerminal() && requests.remove(request)) {
+                            request.fail(cause);
+                        }
+                        serve();
+                    });
+        }
+    }
+
     private long now() {
-        return context.ticker().nanos();
+        return client.ticker().nanos();
     }
 
     /** Returns the tasks that are on their way back to the queue and may be taken at once. */
-    private static Stream<StoredTask> returning(ConsumerPlace by) {
+    private static Stream<StoredTask> returning(ConsumerTicket by) {
         return by.tasks().stream().flatMap(held -> held.returnedWithoutDelay().stream());
     }
 
-    private void stopWatchingIfSeveralAreKnown(ConsumerPlace current) {
-        if (open.isCurrent() && board.isAlone(current.ticket()) && !board.hasDelays()) {
-            List<StoredTask> due = board.due(current.ticket(), now());
+    private void stopWatchingIfSeveralAreKnown(ConsumerTicket current) {
+        if (open.isCurrent() && board.isAlone(current.name()) && !board.hasDelays()) {
+            List<StoredTask> due = board.due(current.name(), now());
             if (due.size() >= SEVERAL) {
                 stopWatching();
                 ready.addAll(due);
@@ -256,94 +223,95 @@ final class TaskTaker {
     }
 
     private void stopWatching() {
-        patience.cancel();
+        dueTimer.cancel();
         ready.clear();
         open.stop();
     }
 
-    /** There may be other tasks than before. */
+    /** Called when there may be other tasks than before. */
     private void changed() {
         if (!requests.isEmpty()) {
             serve();
-        } else if (place != null) {
-            stopWatchingIfSeveralAreKnown(place);
+        } else if (ticket != null) {
+            stopWatchingIfSeveralAreKnown(ticket);
         }
     }
 
     // ---- leaving
 
-    /** Leaves the consumers, unless the client has tasks. The others leave some tasks to each consumer for a moment. */
-    private void rest() {
-        if (board.hasDelays() && !context.isClosed()) {
+    /** Closes this taker, unless it has tasks. Its ticket makes the others leave some tasks to it for a moment. */
+    private void closeIfIdle() {
+        if (board.hasDelays() && !client.isClosed()) {
             // Without the board, all delays would start again. A caller that takes a task now and then would never get
             // these.
             open.watch();
-            rest.set(LINGER, this::rest);
+            idleTimer.set(IDLE_TIMEOUT, this::closeIfIdle);
             return;
         }
         stopWatching();
-        if (isBusy()) {
-            return;
+        if (!isBusy() && !isClosed()) {
+            wasIdle = true;
+            queues.forgetTaker(store);
+            var unused = closeAsync();
         }
-        Subscription registered = registration;
-        registration = null;
-        if (registered != null) {
-            leave().whenComplete((left, failure) -> registered.close());
-        }
-        onRest.accept(this);
     }
 
     private boolean isBusy() {
-        return joining || taking > 0 || (place != null && place.hasTasks());
+        return isJoining || taking > 0 || (ticket != null && ticket.hasTasks());
     }
 
     private CompletableFuture<Void> leave() {
-        ConsumerPlace current = place;
-        place = null;
+        ConsumerTicket current = ticket;
+        ticket = null;
         CompletableFuture<Void> gone = current == null
                 ? CompletableFuture.completedFuture(null)
-                : current.ownership().closeAsync();
+                : current.lease().closeAsync();
         return gone.thenCompose(done -> store.removeIfEmpty());
     }
 
     /**
-     * Gives back all tasks without a failure and leaves, because the client closes. The future completes early if the
-     * backend does not answer. The tasks then return with the end of the session, as after a crash.
+     * Releases all tasks without a failure and leaves the consumers. The future completes early if the backend does not
+     * answer. The tasks then return with the end of the session, as after a crash.
      */
-    private CompletableFuture<Void> shutDown() {
+    @Override
+    protected CompletableFuture<?> onClose() {
+        idleTimer.cancel();
+        stopWatching();
         CompletableFuture<Void> over = new CompletableFuture<>();
-        serialExecutor.execute(() -> {
-            CompletableFuture<Void> idle = new CompletableFuture<>();
-            drained = idle;
-            rest.cancel();
-            stopWatching();
-            Session session = context.openSession();
-            if (session == null || session.state() != SessionState.CONNECTED) {
-                over.complete(null);
-            } else {
-                Subscription lost = session.onState(state -> over.complete(null));
-                Subscription late = context.schedule(LONGEST_SHUTDOWN, () -> over.complete(null));
-                over.whenComplete((done, failure) -> List.of(lost, late).forEach(Subscription::close));
-                idle.thenCompose(done -> CompletableFuture.allOf(storeDelays(session), leave()))
-                        .whenComplete((done, failure) -> over.complete(null));
-            }
-            serve();
-        });
-        return over;
+        Session session = client.openSession();
+        Subscription disconnection = session == null ? () -> {} : session.onState(state -> over.complete(null));
+        if (session == null || session.state() != SessionState.CONNECTED) {
+            over.complete(null);
+        }
+        newTimer().set(CLOSE_TIMEOUT, () -> over.complete(null));
+        var unused = drained.thenCompose(done -> CompletableFuture.allOf(storeDelays(), leave()))
+                .whenComplete((done, failure) -> over.complete(null));
+        drain();
+        return over.thenRun(() -> List.of(disconnection, registration).forEach(Subscription::close));
     }
 
-    private void drain(CompletableFuture<Void> idle) {
-        failAll(new SessionClosedException("this client is closed; open another"));
-        if (place != null) {
-            place.tasks().forEach(HeldTask::shutDown);
+    private void drain() {
+        removeRequests().forEach(request -> {
+            if (wasIdle) {
+                var unused = queues.submit(store, request);
+            } else {
+                request.fail(new SessionClosedException("this client is closed; open another"));
+            }
+        });
+        if (ticket != null) {
+            ticket.tasks().forEach(HeldTask::shutDown);
         }
         if (!isBusy()) {
-            idle.complete(null);
+            drained.complete(null);
         }
     }
 
     /** Stores the rest of each delay, so that a delay also ends if no consumer lives as long as it lasts. */
-    private CompletableFuture<Void> storeDelays(Session session) {
+    private CompletableFuture<Void> storeDelays() {
+        Session session = client.openSession();
+        if (session == null) {
+            return CompletableFuture.completedFuture(null);
+        }
         List<CompletableFuture<?>> commits = new ArrayList<>();
         board.remainingDelays(MAX_STORED_DELAYS, now())
                 .forEach((task, delay) -> commits.add(Failures.commit(
@@ -352,16 +320,16 @@ final class TaskTaker {
         return CompletableFuture.allOf(commits.toArray(CompletableFuture<?>[]::new));
     }
 
-    // ---- the place among the consumers
+    // ---- the ticket among the consumers
 
-    /** The attempt to get a place, and what becomes of the place. */
+    /** Observes one attempt to get a ticket, and the end of that ticket. */
     private final class Joining implements WaitQueue.Observer {
 
-        private @Nullable ConsumerPlace joined;
+        private @Nullable ConsumerTicket joined;
 
         @Override
         public void ended(long token, LossCause cause) {
-            serialExecutor.execute(() -> {
+            serialExecutor().execute(() -> {
                 if (joined != null) {
                     joined.lost(cause);
                 }
@@ -373,41 +341,46 @@ final class TaskTaker {
     }
 
     private void join() {
-        if (joining) {
+        if (isJoining) {
             return;
         }
-        joining = true;
-        if (registration == null) {
-            registration = context.onCloseLast(this::shutDown);
-        }
+        isJoining = true;
         Joining attempt = new Joining();
-        consumers
-                .attempt(attempt)
-                .lease()
-                .whenComplete((ownership, failure) -> serialExecutor.execute(() -> {
-                    joining = false;
-                    if (ownership != null) {
-                        place = new ConsumerPlace(ownership);
-                        attempt.joined = place;
-                    } else {
-                        failAll(Failures.of(failure));
-                    }
+        then(
+                consumers.attempt(attempt).lease(),
+                lease -> {
+                    isJoining = false;
+                    ticket = new ConsumerTicket(lease);
+                    attempt.joined = ticket;
                     serve();
-                }));
+                },
+                cause -> {
+                    isJoining = false;
+                    removeRequests().forEach(request -> request.fail(cause));
+                    serve();
+                });
     }
 
-    private void failAll(QuorateException cause) {
-        List<Request> all = List.copyOf(requests);
+    /** Removes and returns all requests. */
+    private List<TakeRequest> removeRequests() {
+        List<TakeRequest> all = List.copyOf(requests);
         requests.clear();
-        all.forEach(request -> request.fail(cause));
+        return all;
     }
 
     // ---- taking one task
 
-    private void take(ConsumerPlace by, StoredTask free, Request request) {
+    /** The attempt to take a task for a request, with the version that names the ticket and the one after a failure. */
+    private record Delivery(ConsumerTicket by, TakeRequest request, StoredTask task, StoredTask afterFailure) {}
+
+    private void take(ConsumerTicket by, StoredTask free, TakeRequest request) {
         board.remove(free);
         taking++;
-        StoredTask taken = store.taken(free, by.ticket());
+        StoredTask taken = store.taken(free, by.name());
+        StoredTask afterFailure = board.isSuspect(free, now())
+                ? store.failedOnSuspect(taken, request.settings())
+                : store.failed(taken, request.settings());
+        Delivery delivery = new Delivery(by, request, taken, afterFailure);
         // The creation comes first: on ZooKeeper, a watch then reads both changes with one request.
         Commit commit = Commit.builder()
                 .guard(by.guard())
@@ -416,22 +389,11 @@ final class TaskTaker {
                 .build();
         // Sent together with the commit. The payload never changes.
         CompletableFuture<Optional<Bytes>> payload = payload(by.session(), free);
-        Failures.commit(by.session(), commit)
-                .whenComplete((result, failure) -> serialExecutor.execute(() -> {
-                    if (result == null) {
-                        taking--;
-                        refused(by, free, taken, request, Failures.of(failure));
-                    } else {
-                        payload.whenComplete((found, unread) -> serialExecutor.execute(() -> {
-                            taking--;
-                            if (found == null) {
-                                unread(by, taken, request, Failures.of(unread));
-                            } else {
-                                taken(by, taken, result.revision(), found, request);
-                            }
-                        }));
-                    }
-                }));
+        then(
+                Failures.commit(by.session(), commit),
+                result -> then(
+                        payload, found -> taken(delivery, result.revision(), found), cause -> unread(delivery, cause)),
+                cause -> refused(delivery, free, cause));
     }
 
     /** Reads the payload of a task; empty if an operator has deleted it. */
@@ -443,30 +405,38 @@ final class TaskTaker {
     }
 
     /**
-     * Gives back a task whose payload the backend did not send. The task is not at fault, so this delivery does not
-     * count.
+     * Returns a task whose payload the backend did not send. The task is not at fault, so this delivery does not count.
      */
-    private void unread(ConsumerPlace by, StoredTask task, Request request, QuorateException cause) {
-        HeldTask held = held(by, task, 0, Bytes.EMPTY, request);
-        by.add(held);
+    private void unread(Delivery delivery, QuorateException cause) {
+        taking--;
+        HeldTask held = held(delivery, 0, Bytes.EMPTY);
+        delivery.by().add(held);
         held.withdraw();
-        if (by.ownership().isHeld()) {
-            request.fail(cause);
+        failOrRepeat(delivery, cause);
+    }
+
+    /** Fails the request, unless the ticket is lost. In that case the request continues with the next ticket. */
+    private void failOrRepeat(Delivery delivery, QuorateException cause) {
+        if (delivery.by().lease().isHeld()) {
+            delivery.request().fail(cause);
             serve();
         } else {
-            repeat(request);
+            repeat(delivery.request());
         }
     }
 
-    private void taken(ConsumerPlace by, StoredTask task, long token, Optional<Bytes> payload, Request request) {
-        HeldTask held = held(by, task, token, payload.orElse(Bytes.EMPTY), request);
-        by.add(held);
-        if (drained != null || (!request.hasSwapped && hasOvertaken(by, task))) {
-            request.hasSwapped = true;
+    private void taken(Delivery delivery, long token, Optional<Bytes> payload) {
+        taking--;
+        TakeRequest request = delivery.request();
+        HeldTask held = held(delivery, token, payload.orElse(Bytes.EMPTY));
+        delivery.by().add(held);
+        if (isClosed() || (hasOvertaken(delivery.by(), delivery.task()) && request.trySwap())) {
             held.withdraw();
             repeat(request);
         } else if (payload.isPresent()) {
-            request.deliver(held);
+            request.deliver(held, () -> serialExecutor().execute(() -> repeat(request)));
+            // A request that does not wait may have waited for this outcome.
+            serve();
         } else {
             log.warn("The payload of {} could not be read; the task returns to its queue", held);
             held.close();
@@ -478,26 +448,32 @@ final class TaskTaker {
      * The board may have been out of date when the task was chosen. A commit completes after all earlier batches, so it
      * is not now.
      */
-    private boolean hasOvertaken(ConsumerPlace by, StoredTask task) {
-        return board.hasFreeTaskBefore(task)
+    private boolean hasOvertaken(ConsumerTicket by, StoredTask task) {
+        return board.hasFreeTaskBefore(task, now())
                 || returning(by).anyMatch(other -> StoredTask.OLDEST_FIRST.compare(other, task) < 0);
     }
 
-    private HeldTask held(ConsumerPlace by, StoredTask task, long token, Bytes payload, Request request) {
+    private HeldTask held(Delivery delivery, long token, Bytes payload) {
         return new HeldTask(
-                context,
+                client,
                 store,
-                by,
-                task,
+                delivery.by(),
+                delivery.task(),
                 token,
                 payload,
-                request.options,
-                ended -> serialExecutor.execute(() -> ended(by, ended)));
+                delivery.request().settings(),
+                delivery.afterFailure(),
+                ended -> serialExecutor().execute(() -> ended(delivery.by(), ended)));
     }
 
-    private void ended(ConsumerPlace by, HeldTask task) {
-        by.remove(task);
-        if (task.isReturned() && drained == null) {
+    private void ended(ConsumerTicket by, HeldTask held) {
+        by.remove(held);
+        if (held.hasFailed()) {
+            board.failed(held.task(), now());
+        }
+        if (!held.isReturned()) {
+            board.finished(held.task());
+        } else if (!isClosed()) {
             // The task may come before the known ones, or have a delay that this client must measure.
             ready.clear();
             open.watch();
@@ -505,30 +481,27 @@ final class TaskTaker {
         serve();
     }
 
-    private void refused(ConsumerPlace by, StoredTask free, StoredTask taken, Request request, QuorateException cause) {
-        boolean isPlaceGone = cause instanceof CommitFailedException refused
-                && refused.key().equals(by.guard().key());
-        if (cause instanceof CommitFailedException refused
-                && List.of(free.key(), taken.key()).contains(refused.key())) {
+    private void refused(Delivery delivery, StoredTask free, QuorateException cause) {
+        taking--;
+        Key culprit = cause instanceof CommitFailedException refusal ? refusal.key() : Key.ROOT;
+        if (culprit.equals(free.key()) || culprit.equals(delivery.task().key())) {
             // Another consumer was faster, so the other tasks that this client knows may be taken as well.
             ready.clear();
             board.contended(now());
-            repeat(request);
+            repeat(delivery.request());
             return;
         }
         // The task may still be there, so the client reads the queue again before it takes another one.
         stopWatching();
-        if (isPlaceGone) {
-            // The news of that may still be on its way.
-            by.ownership().lose(LossCause.ENTRY_DELETED);
+        if (culprit.equals(delivery.by().guard().key())) {
+            // The notification of the deletion may still be on its way.
+            delivery.by().lease().lose(LossCause.ENTRY_DELETED);
         } else if (cause instanceof OutcomeUnknownException) {
             // If the client has taken the task, no caller would ever get it.
-            held(by, taken, 0, Bytes.EMPTY, request).withdraw();
-        } else if (by.ownership().isHeld()) {
-            request.fail(cause);
-            serve();
+            held(delivery, 0, Bytes.EMPTY).withdraw();
+            repeat(delivery.request());
             return;
         }
-        repeat(request);
+        failOrRepeat(delivery, cause);
     }
 }

@@ -7,8 +7,6 @@
  *
  * <h2>Implementation</h2>
  *
- * <p>Task queues.
- *
  * <p>A task is an entry whose name contains a version. Each change of a task replaces the entry by one with the next
  * version, in one commit. The name is never used again, so an entry that exists is unchanged, and of several clients
  * that change a task one succeeds. This needs no revisions, which some backends would have to look up.
@@ -22,8 +20,8 @@
  * </pre>
  *
  * <p>A consumer without a task watches all tasks and tickets. A task that is taken names the ticket of its consumer,
- * which loses all its tasks when that ticket disappears, with its session or by another hand. A task is free in every
- * state in which it names no ticket that exists.
+ * which loses all its tasks when that ticket disappears, with its session or because an operator deletes it. A task is
+ * free in every state in which it names no ticket that exists.
  *
  * <p>A failed task stores a delay, not a time. Each consumer measures the delay on its own clock. The last consumer
  * that leaves an empty queue removes its keys.

@@ -76,18 +76,6 @@ public final class Failures {
                 : failure;
     }
 
-    /**
-     * Refuses to use a passive recipe of a closed client. Unlike {@link RecipeContext#ensureOpen()}, it lets tasks
-     * continue while the client is closing.
-     *
-     * @throws SessionClosedException if the client is closed
-     */
-    public static void refuseIfClosed(RecipeContext context) {
-        if (context.isClosed()) {
-            context.ensureOpen();
-        }
-    }
-
     /** Runs a task on the event loop after half a second, unless the session ends before. */
     public static void retryLater(Session session, Runnable task) {
         if (session.state().isTerminal()) {

@@ -98,7 +98,7 @@ class TaskQueueRoundTripsTest {
     }
 
     private static void finishNext(TaskQueue queue) throws InterruptedException {
-        queue.take(Duration.ofSeconds(10)).orElseThrow().done();
+        queue.take(Duration.ofSeconds(10)).done();
     }
 
     private static void finishNextPut(TaskQueue queue) throws Exception {

@@ -136,6 +136,13 @@ public abstract class RecipeContract implements BackendFixture.Factory {
         await(session(client).get(Key.of("any"), Read.LATEST));
     }
 
+    /**
+     * Lets the test make blocking calls in virtual time as well, on its own thread and on clients that have a session.
+     */
+    protected final void allowBlockingCalls() {
+        fixture.virtualTime().ifPresent(VirtualTime::advanceInBlockingCalls);
+    }
+
     /** Skips the test in virtual time. */
     protected final void assumeRealTime() {
         Assumptions.assumeTrue(fixture.virtualTime().isEmpty(), "blocking calls need real time");

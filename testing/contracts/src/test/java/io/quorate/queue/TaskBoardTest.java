@@ -101,7 +101,7 @@ class TaskBoardTest {
     }
 
     @Test
-    void consumerThatLostARaceWaitsForItsTurnAgain() {
+    void consumerThatLostARaceWaitsForOthersAgain() {
         TaskBoard board = board(List.of(ticket(), ticket(), task(1)));
 
         board.contended(100 * MILLI);
@@ -114,7 +114,7 @@ class TaskBoardTest {
     void takenTaskIsFreeOnlyWithoutItsConsumer() {
         TaskBoard board = board(List.of(ticket()));
 
-        board.apply(batch(ticket(), firstFormat("~a-1.1", tickets.get(1))), 0);
+        board.apply(batch(ticket(), takenTask("~a-1.1", tickets.get(1))), 0);
         assertThat(board.untilDue(0)).isEmpty();
         board.apply(batch(new Change.Removed(QUEUE.child(tickets.get(1)))), 0);
 
@@ -125,7 +125,7 @@ class TaskBoardTest {
     void taskOfAConsumerThatWasNeverSeenIsFree() {
         TaskBoard board = board(List.of(ticket()));
 
-        board.apply(batch(firstFormat("~a-1.1", "c-unseen")), 0);
+        board.apply(batch(takenTask("~a-1.1", "c-unseen")), 0);
 
         assertThat(board.due(tickets.get(0), 0)).singleElement().satisfies(task -> {
             assertThat(task.failures()).isOne();
@@ -133,9 +133,9 @@ class TaskBoardTest {
         });
     }
 
-    /** Returns a taken task as an earlier release has stored it. */
-    private Change firstFormat(String name, String consumer) {
-        Bytes value = Bytes.utf8("quorate task 1 7 0 1 5 " + consumer + " here\n42");
+    /** Returns a task that a consumer has taken. */
+    private Change takenTask(String name, String consumer) {
+        Bytes value = Bytes.utf8("quorate task 2 7 0 1 5 " + consumer + " here 0 0\n42");
         return new Change.Put(entry(Key.of("/taken").child(name), value, null));
     }
 

@@ -13,6 +13,7 @@ import io.quorate.lease.Lease;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
+import io.quorate.spi.SessionState;
 import io.quorate.spi.testing.BackendFixture;
 import io.quorate.spi.testing.ModelFixture;
 import io.quorate.spi.testing.VirtualTime;
@@ -90,7 +91,7 @@ final class TaskOutageTest extends RecipeContract {
         List<Long> delays = new ArrayList<>();
         Duration begin = now();
 
-        for (int i = 0; i < TaskQueueOptions.DEFAULT_MAX_DELIVERIES; i++) {
+        for (int i = 0; i < 30; i++) {
             Duration before = now();
             await(await(queues.get(i % 2).takeAsync()).closeAsync());
             delays.add(now().minus(before).plusMillis(500).toSeconds());
@@ -115,7 +116,7 @@ final class TaskOutageTest extends RecipeContract {
 
     @Test
     void delayEndsForAConsumerThatAsksNowAndThen() {
-        TaskQueue queue = open("a").taskQueue(NAME, delay(Duration.ofSeconds(30)));
+        TaskQueue queue = delay(Duration.ofSeconds(30)).build(open("a"));
         put(queue, 1);
         failTwice(queue);
 
@@ -127,9 +128,43 @@ final class TaskOutageTest extends RecipeContract {
     }
 
     @Test
+    void pollWithZeroTimeoutGetsATaskAfterItsDelay() throws InterruptedException {
+        allowBlockingCalls();
+        TaskQueue failing = delay(Duration.ofSeconds(30)).build(open("a"));
+        put(failing, 1);
+        failTwice(failing);
+        TaskQueue queue = open("b").taskQueue(NAME);
+
+        List<Boolean> found = new ArrayList<>();
+        for (int poll = 0; poll < 4; poll++) {
+            Duration before = now();
+            found.add(queue.poll(Duration.ZERO).isPresent());
+            assertThat(now().minus(before)).isLessThan(Duration.ofSeconds(1));
+            time().advance(Duration.ofSeconds(11));
+        }
+
+        assertThat(found).containsExactly(false, false, false, true);
+    }
+
+    @Test
+    void shortPollEndsInTimeWithoutAConnection() throws InterruptedException {
+        allowBlockingCalls();
+        Quorate client = open("a", Duration.ofSeconds(10));
+        Session session = session(client);
+        fixture().cut(session);
+        eventually(() -> session.state() == SessionState.SUSPENDED, "the connection is lost");
+        Duration before = now();
+
+        assertThat(client.taskQueue(NAME).poll(Duration.ofMillis(200))).isEmpty();
+
+        assertThat(now().minus(before)).isEqualTo(Duration.ofMillis(200));
+        fixture().restore(session);
+    }
+
+    @Test
     void delayContinuesOnTheNextSession() {
         Quorate client = open("a");
-        TaskQueue queue = client.taskQueue(NAME, delay(Duration.ofSeconds(30)));
+        TaskQueue queue = delay(Duration.ofSeconds(30)).build(client);
         put(queue, 1);
         failTwice(queue);
         time().advance(Duration.ofSeconds(20));
@@ -143,7 +178,7 @@ final class TaskOutageTest extends RecipeContract {
     @Test
     void delayEndsForShortLivedConsumers() {
         Quorate first = open("a");
-        TaskQueue queue = first.taskQueue(NAME, delay(Duration.ofSeconds(10)));
+        TaskQueue queue = delay(Duration.ofSeconds(10)).build(first);
         put(queue, 1);
         failTwice(queue);
         await(first.closeAsync());
@@ -160,8 +195,7 @@ final class TaskOutageTest extends RecipeContract {
 
     @Test
     void releasedTaskKeepsItsPlaceAndItsDeliveries() {
-        TaskQueue queue = open("a")
-                .taskQueue(NAME, TaskQueueOptions.builder().maxDeliveries(1).build());
+        TaskQueue queue = TaskQueue.builder(NAME).maxDeliveries(1).build(open("a"));
         put(queue, 10);
 
         for (int i = 1; i <= 3; i++) {
@@ -176,8 +210,7 @@ final class TaskOutageTest extends RecipeContract {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 8, 10, 12, 14, 16, 18, 20, 24, 28})
     void shutdownDuringATakeIsNoFailure(int millis) {
-        TaskQueue queue = open("producer")
-                .taskQueue(NAME, TaskQueueOptions.builder().maxDeliveries(1).build());
+        TaskQueue queue = TaskQueue.builder(NAME).maxDeliveries(1).build(open("producer"));
         put(queue, 1);
         Quorate consumer = open("a");
         CompletableFuture<TaskLease> next = consumer.taskQueue(NAME).takeAsync();
@@ -220,12 +253,9 @@ final class TaskOutageTest extends RecipeContract {
 
     @Test
     void hangingConsumerLosesItsTaskAfterTheTimeout() {
-        TaskQueueOptions limited = TaskQueueOptions.builder()
-                .maxDeliveries(2)
-                .processingTimeout(Duration.ofMinutes(1))
-                .build();
-        TaskQueue a = open("a").taskQueue(NAME, limited);
-        TaskQueue b = open("b").taskQueue(NAME, limited);
+        TaskQueue.Builder limited = TaskQueue.builder(NAME).maxDeliveries(2).processingTimeout(Duration.ofMinutes(1));
+        TaskQueue a = limited.build(open("a"));
+        TaskQueue b = limited.build(open("b"));
         put(a, 1);
         TaskLease hanging = await(a.takeAsync());
         List<Lease.LossCause> causes = new ArrayList<>();
@@ -264,11 +294,9 @@ final class TaskOutageTest extends RecipeContract {
 
     @Test
     void tasksOfAnEarlierReleaseKeepTheirLimits() {
-        TaskQueue before = open("old")
-                .taskQueue(NAME, TaskQueueOptions.builder().maxDeliveries(1).build());
+        TaskQueue before = TaskQueue.builder(NAME).maxDeliveries(1).build(open("old"));
         put(before, 3);
-        TaskQueue after = open("new")
-                .taskQueue(NAME, TaskQueueOptions.builder().capacity(1).build());
+        TaskQueue after = TaskQueue.builder(NAME).capacity(1).build(open("new"));
 
         await(await(after.takeAsync()).closeAsync());
         await(await(after.takeAsync()).doneAsync());
@@ -294,8 +322,7 @@ final class TaskOutageTest extends RecipeContract {
     @Test
     void taskThatCrashesItsConsumersIsSetAside() {
         Quorate crashing = open("a");
-        TaskQueue queue = open("b")
-                .taskQueue(NAME, TaskQueueOptions.builder().maxDeliveries(1).build());
+        TaskQueue queue = TaskQueue.builder(NAME).maxDeliveries(1).build(open("b"));
         put(queue, 1);
         await(crashing.taskQueue(NAME).takeAsync());
 
@@ -307,8 +334,7 @@ final class TaskOutageTest extends RecipeContract {
 
     @Test
     void taskThatIsPutBackCountsItsFailuresFromZero() {
-        TaskQueue queue = open("a")
-                .taskQueue(NAME, TaskQueueOptions.builder().maxDeliveries(1).build());
+        TaskQueue queue = TaskQueue.builder(NAME).maxDeliveries(1).build(open("a"));
         put(queue, 1);
         await(await(queue.takeAsync()).releaseAsync());
         await(await(queue.takeAsync()).closeAsync());
@@ -368,13 +394,13 @@ final class TaskOutageTest extends RecipeContract {
     }
 
     @Test
-    void optionsOutOfRangeAreRefused() {
+    void settingsOutOfRangeAreRefused() {
         Duration second = Duration.ofSeconds(1);
-        assertThatThrownBy(TaskQueueOptions.builder().retryDelay(second.negated(), second)::build)
+        assertThatThrownBy(() -> TaskQueue.builder(NAME).retryDelay(second.negated(), second))
                 .hasMessageContaining("first retry delay");
-        assertThatThrownBy(TaskQueueOptions.builder().retryDelay(second, Duration.ZERO)::build)
+        assertThatThrownBy(() -> TaskQueue.builder(NAME).retryDelay(second, Duration.ZERO))
                 .hasMessageContaining("longest retry delay");
-        assertThatThrownBy(TaskQueueOptions.builder().processingTimeout(Duration.ZERO)::build)
+        assertThatThrownBy(() -> TaskQueue.builder(NAME).processingTimeout(Duration.ZERO))
                 .hasMessageContaining("processing timeout");
     }
 
@@ -394,8 +420,8 @@ final class TaskOutageTest extends RecipeContract {
 
     // ---- short forms
 
-    private static TaskQueueOptions delay(Duration delay) {
-        return TaskQueueOptions.builder().retryDelay(delay, delay).build();
+    private static TaskQueue.Builder delay(Duration delay) {
+        return TaskQueue.builder(NAME).retryDelay(delay, delay);
     }
 
     private void failTwice(TaskQueue queue) {
@@ -403,10 +429,10 @@ final class TaskOutageTest extends RecipeContract {
         await(await(queue.takeAsync()).closeAsync());
     }
 
-    private static void work(TaskQueue queue, Consumer<TaskLease> body) {
+    private static void work(TaskQueue queue, Consumer<TaskLease> worker) {
         var unused = queue.takeAsync().thenAccept(task -> {
-            body.accept(task);
-            work(queue, body);
+            worker.accept(task);
+            work(queue, worker);
         });
     }
 

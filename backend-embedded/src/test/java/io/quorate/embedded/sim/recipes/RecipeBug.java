@@ -255,8 +255,8 @@ enum RecipeBug {
     /** A result is stored, but the task stays in the queue. */
     TASK_OUTLIVES_ITS_RESULT(
             Source.TASK_STORE,
-            "doomed.forEach(key -> all.add(",
-            "if (changes.isEmpty()) doomed.forEach(key -> all.add("),
+            "obsolete.forEach(key -> all.add(",
+            "if (changes.isEmpty()) obsolete.forEach(key -> all.add("),
     /** No consumer takes over the tasks of crashed ones. */
     ABANDONED_TASKS_STAY(Source.TASK_BOARD, "filter(consumers::contains)", "filter(consumer -> true)"),
     /** A consumer takes over only the tasks of consumers that its watch has shown. */
@@ -268,7 +268,9 @@ enum RecipeBug {
                     + " || batch.changes().stream().anyMatch(other -> other.key().name().equals(name))))"),
     /** A task that arrives after its caller has stopped waiting stays with the context. */
     UNWANTED_TASK_IS_KEPT(
-            Source.TASK_TAKER, "if (result.isDone()) { task.withdraw(); return; }", "if (result.isDone()) { return; }"),
+            Source.TAKE_REQUEST,
+            "if (result.isDone()) { task.withdraw(); return; }",
+            "if (result.isDone()) { return; }"),
     /** A task that may be in the queue is added again. */
     PUT_IS_REPEATED(
             Source.TASK_STORE,
@@ -279,11 +281,11 @@ enum RecipeBug {
     /** A full queue accepts another task. */
     FULL_QUEUE_TAKES_A_TASK(
             Source.TASK_STORE,
-            "* options.capacity()) >>> Integer.SIZE",
-            "* (options.capacity() + 1)) >>> Integer.SIZE"),
+            "* settings.capacity()) >>> Integer.SIZE",
+            "* (settings.capacity() + 1)) >>> Integer.SIZE"),
     /** If the backend does not accept a returned task at once, the task stays with its old consumer. */
     GIVING_A_TASK_BACK_IS_NOT_REPEATED(
-            Source.HELD_TASK, "context.schedule(PAUSE, () -> giveBack(next));", "removal.complete(null);"),
+            Source.HELD_TASK, "context.schedule(PAUSE, () -> returnToQueue(next));", "settled.complete(null);"),
 
     // ---- barriers
 
@@ -411,6 +413,7 @@ enum RecipeBug {
         static final String BALANCE = "recipes/shard/Balance.java";
         static final String TASK_STORE = "recipes/queue/TaskStore.java";
         static final String TASK_TAKER = "recipes/queue/TaskTaker.java";
+        static final String TAKE_REQUEST = "recipes/queue/TakeRequest.java";
         static final String TASK_BOARD = "recipes/queue/TaskBoard.java";
         static final String HELD_TASK = "recipes/queue/HeldTask.java";
         static final String LATCH_PARTS = "recipes/barrier/EntryLatch.java";

@@ -9,7 +9,6 @@ import io.quorate.QuorateException;
 import io.quorate.embedded.sim.SimulatedEngine;
 import io.quorate.queue.TaskLease;
 import io.quorate.queue.TaskQueue;
-import io.quorate.queue.TaskQueueOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -72,12 +71,12 @@ final class TaskQueueWorkload implements Workload {
         this.hasOperator = engine.random().chance(0.2);
     }
 
-    private TaskQueueOptions options(int release) {
-        TaskQueueOptions.Builder options = TaskQueueOptions.builder()
+    private TaskQueue.Builder builder(int release) {
+        TaskQueue.Builder builder = TaskQueue.builder(NAME)
                 .capacity(CAPACITY - release % 3)
                 .maxDeliveries(maxDeliveries + release)
                 .retryDelay(Duration.ofMillis(100L * (1 + release % 2)), Duration.ofMillis(400));
-        return (release % 2 == 0 ? options : options.processingTimeout(Duration.ofMillis(500))).build();
+        return release % 2 == 0 ? builder : builder.processingTimeout(Duration.ofMillis(500));
     }
 
     /** A task and its consumer. */
@@ -164,7 +163,7 @@ final class TaskQueueWorkload implements Workload {
 
         Instance(RecipeClient client) {
             this.client = client;
-            this.queue = client.quorate().taskQueue(NAME, options(client.release()));
+            this.queue = builder(client.release()).build(client.quorate());
         }
 
         boolean isVisitor() {

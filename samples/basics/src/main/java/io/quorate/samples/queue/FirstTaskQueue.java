@@ -34,7 +34,7 @@ public final class FirstTaskQueue {
     }
 
     private static void workOnNext(TaskQueue orders) throws InterruptedException {
-        Optional<TaskLease> next = orders.take(Duration.ofSeconds(10));
+        Optional<TaskLease> next = orders.poll(Duration.ofSeconds(10));
         if (next.isPresent()) {
             try (TaskLease task = next.get()) {
                 String label = "Label of " + task.payload().utf8();

@@ -6,7 +6,6 @@ import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.queue.TaskLease;
 import io.quorate.queue.TaskQueue;
-import io.quorate.queue.TaskQueueOptions;
 import io.quorate.samples.support.BackendArgument;
 import io.quorate.samples.support.Timeline;
 import io.quorate.spi.Backend;
@@ -40,11 +39,10 @@ public final class LabelPrinters {
     private void run(Backend backend) throws InterruptedException {
         try (Quorate shop = open(backend, "shop");
                 Quorate ben = open(backend, "ben")) {
-            TaskQueue orders = shop.taskQueue(
-                    "labels", TaskQueueOptions.builder().maxDeliveries(2).build());
+            TaskQueue orders = TaskQueue.builder("labels").maxDeliveries(2).build(shop);
             orders.put(Bytes.utf8("order 1"));
             try (Quorate ana = open(backend, "ana")) {
-                TaskLease task = ana.taskQueue("labels").take(LIMIT).orElseThrow();
+                TaskLease task = ana.taskQueue("labels").take(LIMIT);
                 timeline.tell(
                         "ana",
                         "begins %s, and stops before it is done",
@@ -70,14 +68,14 @@ public final class LabelPrinters {
 
     /** Works until there has been no task for two seconds. */
     private void work(TaskQueue orders) throws InterruptedException {
-        Optional<TaskLease> next = orders.take(LIMIT);
+        Optional<TaskLease> next = orders.poll(LIMIT);
         while (next.isPresent()) {
             try (TaskLease task = next.get()) {
                 print(task);
             } catch (IllegalArgumentException e) {
                 timeline.tell("ben", "gives a task back: %s", e.getMessage());
             }
-            next = orders.take(Duration.ofSeconds(2));
+            next = orders.poll(Duration.ofSeconds(2));
         }
     }
 

@@ -262,7 +262,7 @@ public abstract class BarrierContract extends RecipeContract {
 
     @Test
     void lastPartyEntersAndLeavesWithZeroTimeout() throws InterruptedException {
-        assumeRealTime();
+        allowBlockingCalls();
         Watcher<SortedMap<Key, Entry>> queue = watch();
         CompletableFuture<Arrival> ana = open("ana").barrier(NAME, 2).enterAsync(LONG);
         awaitParties(queue, 1);

@@ -200,7 +200,7 @@ public abstract class LatchContract extends RecipeContract {
 
     @Test
     void waitingEndsInTimeAndSaysWhy() throws InterruptedException {
-        assumeRealTime();
+        allowBlockingCalls();
         DistributedCountDownLatch latch = latch("ana", 3);
         latch.countDown("part-1");
 
@@ -217,7 +217,7 @@ public abstract class LatchContract extends RecipeContract {
 
     @Test
     void openLatchPassesWithZeroTimeout() throws InterruptedException {
-        assumeRealTime();
+        allowBlockingCalls();
         DistributedCountDownLatch gate = latch("ana", 1);
         assertThatThrownBy(() -> gate.await(Duration.ZERO))
                 .isInstanceOf(TimeoutExceededException.class)

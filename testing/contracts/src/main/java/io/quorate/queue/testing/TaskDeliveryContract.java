@@ -11,16 +11,18 @@ import io.quorate.Quorate;
 import io.quorate.lease.LockLease;
 import io.quorate.queue.TaskLease;
 import io.quorate.queue.TaskQueue;
-import io.quorate.queue.TaskQueueOptions;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
 import io.quorate.spi.testing.Fault;
 import io.quorate.testing.RecipeContract;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Contract of task queues whose consumers come and go, for every backend: order, shutdown, and the entries that remain.
@@ -66,11 +68,29 @@ public abstract class TaskDeliveryContract extends RecipeContract {
         assertThat(await(task).payload().utf8()).isEqualTo("0");
     }
 
+    /** The first poll has no ticket yet. The later ones have a watch, which may not show the new task yet. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void shortPollReturnsAnAvailableTask(int millis) throws InterruptedException {
+        allowBlockingCalls();
+        Duration timeout = Duration.ofMillis(millis);
+        Quorate producer = open("producer");
+        TaskQueue queue = open("consumer").taskQueue(NAME);
+
+        for (int i = 0; i < 10; i++) {
+            put(producer, "" + i);
+            TaskLease task = queue.poll(timeout).orElseThrow();
+            assertThat(task.payload().utf8()).isEqualTo("" + i);
+            assertThat(task.deliveries()).isOne();
+            await(task.doneAsync());
+            assertThat(queue.poll(timeout)).isEmpty();
+        }
+    }
+
     @Test
     void cleanShutdownIsNoFailure() {
         Quorate producer = open("producer");
-        TaskQueue queue = producer.taskQueue(
-                NAME, TaskQueueOptions.builder().maxDeliveries(1).build());
+        TaskQueue queue = TaskQueue.builder(NAME).maxDeliveries(1).build(producer);
         await(queue.putAsync(Bytes.EMPTY));
 
         for (int i = 1; i <= 3; i++) {
@@ -84,7 +104,7 @@ public abstract class TaskDeliveryContract extends RecipeContract {
         assertThat(await(queue.viewAsync()).setAside()).hasSize(1);
     }
 
-    /** The first consumer keeps its session and its place among the consumers. */
+    /** The first consumer keeps its session and its ticket. */
     @Test
     void guardFailsOnceAnotherConsumerHasTheTask() {
         Quorate a = open("a");

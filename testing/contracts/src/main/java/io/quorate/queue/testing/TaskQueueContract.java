@@ -14,12 +14,12 @@ import io.quorate.OutcomeUnknownException;
 import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
 import io.quorate.SessionClosedException;
+import io.quorate.TimeoutExceededException;
 import io.quorate.TooLargeException;
 import io.quorate.lease.Lease;
 import io.quorate.queue.TaskLease;
 import io.quorate.queue.TaskQueue;
 import io.quorate.queue.TaskQueueFullException;
-import io.quorate.queue.TaskQueueOptions;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
@@ -176,7 +176,7 @@ public abstract class TaskQueueContract extends RecipeContract {
     // ---- delivering again
 
     @Test
-    void taskThatIsGivenBackIsDeliveredAgain() {
+    void taskThatIsReturnedIsDeliveredAgain() {
         TaskQueue queue = open("a").taskQueue(NAME);
         put(queue, "1");
         put(queue, "2");
@@ -197,11 +197,8 @@ public abstract class TaskQueueContract extends RecipeContract {
 
     @Test
     void taskIsSetAsideAfterItsLastDelivery() {
-        TaskQueueOptions five = TaskQueueOptions.builder()
-                .maxDeliveries(5)
-                .retryDelay(Duration.ZERO, Duration.ZERO)
-                .build();
-        TaskQueue queue = open("a").taskQueue(NAME, five);
+        TaskQueue.Builder five = TaskQueue.builder(NAME).maxDeliveries(5).retryDelay(Duration.ZERO, Duration.ZERO);
+        TaskQueue queue = five.build(open("a"));
         put(queue, "bad");
         for (int i = 1; i <= 5; i++) {
             TaskLease task = take(queue);
@@ -262,11 +259,10 @@ public abstract class TaskQueueContract extends RecipeContract {
 
     @Test
     void fullQueueRefusesATask() {
-        TaskQueueOptions three =
-                TaskQueueOptions.builder().capacity(3).maxDeliveries(1).build();
+        TaskQueue.Builder three = TaskQueue.builder(NAME).capacity(3).maxDeliveries(1);
         List<TaskQueue> queues = new ArrayList<>();
         for (String owner : List.of("a", "b", "c", "d")) {
-            queues.add(open(owner).taskQueue(NAME, three));
+            queues.add(three.build(open(owner)));
         }
         List<CompletableFuture<Void>> puts = queues.stream()
                 .flatMap(queue -> IntStream.range(0, 2).mapToObj(i -> queue.putAsync(Bytes.EMPTY)))
@@ -391,7 +387,7 @@ public abstract class TaskQueueContract extends RecipeContract {
         List<Function<Supplier<Object>, CompletableFuture<?>>> attempts = List.of(
                 taking -> ((CompletableFuture<?>) taking.get()).thenCompose(done -> unknown()),
                 taking -> unknown(),
-                taking -> placeIsGone(session));
+                taking -> ticketIsGone(session));
         for (Function<Supplier<Object>, CompletableFuture<?>> attempt : attempts) {
             Quorate consumer = openWithFirst("commit", attempt);
             put(queue, "42");
@@ -432,7 +428,7 @@ public abstract class TaskQueueContract extends RecipeContract {
      * Returns the failure of a commit because the ticket of the only consumer was deleted, which is the latest entry of
      * the queue.
      */
-    private static CompletableFuture<?> placeIsGone(Session session) {
+    private static CompletableFuture<?> ticketIsGone(Session session) {
         return session.list(ROOT.child("tasks").child("open"), Listing.Content.KEYS, Read.LATEST)
                 .thenCompose(listing -> CompletableFuture.failedFuture(CommitFailedException.guardFailed(
                         0, Guard.exists(listing.keys().get(listing.keys().size() - 1)))));
@@ -488,8 +484,7 @@ public abstract class TaskQueueContract extends RecipeContract {
     void taskThatAnOperatorDeletedCannotBeFinished() {
         fixture().require(Fault.DELETE_RAW);
         Quorate client = open("a");
-        TaskQueue queue =
-                client.taskQueue(NAME, TaskQueueOptions.builder().capacity(1).build());
+        TaskQueue queue = TaskQueue.builder(NAME).capacity(1).build(client);
         put(queue, "42");
         TaskLease task = take(queue);
 
@@ -516,7 +511,7 @@ public abstract class TaskQueueContract extends RecipeContract {
             // A tool that deletes one by one finds the queue in use again; every entry of before is gone by then.
         }
 
-        eventually(() -> !old.isHeld(), "the consumer notices the loss of its place");
+        eventually(() -> !old.isHeld(), "the consumer notices the loss of its ticket");
         put(queue, "new");
         assertThat(await(next).payload().utf8()).isEqualTo("new");
     }
@@ -564,20 +559,23 @@ public abstract class TaskQueueContract extends RecipeContract {
 
     @Test
     void blockingMethodsDoTheSame() throws Exception {
-        assumeRealTime();
+        allowBlockingCalls();
         TaskQueue queue = open("a").taskQueue(NAME);
-        assertThat(queue.take(Duration.ofMillis(1))).isEmpty();
+        assertThat(queue.poll(Duration.ofMillis(1))).isEmpty();
+        assertThatThrownBy(() -> queue.take(Duration.ofMillis(1)))
+                .isInstanceOf(TimeoutExceededException.class)
+                .hasMessageContaining(NAME);
         queue.put(Bytes.utf8("1"));
-        try (TaskLease task = queue.take(Duration.ofSeconds(20)).orElseThrow()) {
+        try (TaskLease task = queue.take(Duration.ofSeconds(20))) {
             assertThat(task.payload().utf8()).isEqualTo("1");
             assertThat(queue.view().taken()).hasSize(1);
         }
-        try (TaskLease task = queue.take(Duration.ofSeconds(20)).orElseThrow()) {
+        try (TaskLease task = queue.take(Duration.ofSeconds(20))) {
             assertThat(task.deliveries()).isEqualTo(2);
             task.done();
         }
         queue.put(Bytes.utf8("2"));
-        TaskLease task = queue.take(Duration.ofSeconds(20)).orElseThrow();
+        TaskLease task = queue.take(Duration.ofSeconds(20));
         assertThat(task.done(storing("ok")).revision()).isPositive();
         queue.put(Bytes.utf8("3"));
         TaskQueue.Task waiting = queue.view().waiting().get(0);

@@ -8,7 +8,10 @@ import io.quorate.spi.Ticker;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** An event loop whose tasks run one at a time, in order, as events of a {@link VirtualTime}. */
 public final class VirtualEventLoop implements EventLoop {
@@ -40,6 +43,14 @@ public final class VirtualEventLoop implements EventLoop {
         Timer timer = new Timer(task);
         timer.due = time.after(delay, () -> addUnlessShutDown(timer));
         return timer;
+    }
+
+    @Override
+    public <T extends @Nullable Object> CompletableFuture<T> runUntil(
+            Supplier<CompletableFuture<T>> operation, Duration atMost) {
+        CompletableFuture<T> begun = operation.get();
+        time.blockOn(begun, atMost);
+        return begun;
     }
 
     @Override

@@ -59,6 +59,7 @@ public final class VirtualTime {
     private long nowNanos;
     private long sequence;
     private boolean stepping;
+    private boolean advancesInBlockingCalls;
 
     /** Creates a world without jitter at instant 0. */
     public VirtualTime(long seed) {
@@ -253,6 +254,21 @@ public final class VirtualTime {
         if (!isOwnedByCaller()) {
             throw new IllegalStateException("this world belongs to thread " + owner.getName() + ", but "
                     + Thread.currentThread().getName() + " entered it");
+        }
+    }
+
+    /** Lets the time pass from now on while the owner's thread waits in a blocking call of a client. */
+    public void advanceInBlockingCalls() {
+        advancesInBlockingCalls = true;
+    }
+
+    void blockOn(CompletableFuture<?> future, Duration timeout) {
+        if (advancesInBlockingCalls && isOwnedByCaller() && !stepping) {
+            Duration limit = timeout.compareTo(DEFAULT_LIMIT) < 0 ? timeout : DEFAULT_LIMIT;
+            long end = nowNanos + limit.toNanos();
+            if (!runUntil(future::isDone, limit)) {
+                nowNanos = end;
+            }
         }
     }
 

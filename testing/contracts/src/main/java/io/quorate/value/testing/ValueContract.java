@@ -389,7 +389,7 @@ public abstract class ValueContract extends RecipeContract {
 
     @Test
     void blockingCallsReturnWhatTheOthersDo() throws InterruptedException {
-        assumeRealTime();
+        allowBlockingCalls();
         DistributedAtomicLong number = number("a");
 
         assertThat(number.addAndGet(3)).isEqualTo(3);

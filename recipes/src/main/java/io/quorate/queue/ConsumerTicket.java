@@ -9,35 +9,35 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The place of this client among the consumers of a queue, on one session: a ticket, and the tasks that it has taken.
- * Confined to the flow of the taker.
+ * The ticket of this client among the consumers of a queue, and the tasks that it has taken with it. Confined to the
+ * serial executor of the taker.
  */
-final class ConsumerPlace {
+final class ConsumerTicket {
 
-    private final TicketLease ownership;
+    private final TicketLease lease;
     private final Set<HeldTask> held = new LinkedHashSet<>();
 
-    ConsumerPlace(TicketLease ownership) {
-        this.ownership = ownership;
+    ConsumerTicket(TicketLease lease) {
+        this.lease = lease;
     }
 
     /** Returns the session, which any thread may use. */
     Session session() {
-        return ownership.session();
+        return lease.session();
     }
 
-    /** Returns the ownership of the ticket, which any thread may use. */
-    TicketLease ownership() {
-        return ownership;
+    /** Returns the lease of the ticket, which any thread may use. */
+    TicketLease lease() {
+        return lease;
     }
 
     /** Returns a guard that holds while the ticket exists. */
     Guard guard() {
-        return ownership.guard();
+        return lease.guard();
     }
 
     /** Returns the name of the ticket. */
-    String ticket() {
+    String name() {
         return guard().key().name();
     }
 
@@ -45,7 +45,7 @@ final class ConsumerPlace {
         return !held.isEmpty();
     }
 
-    /** Returns the tasks that the backend still lists under this place. */
+    /** Returns the tasks that the backend still lists under this ticket. */
     List<HeldTask> tasks() {
         return List.copyOf(held);
     }
@@ -58,7 +58,7 @@ final class ConsumerPlace {
         held.remove(task);
     }
 
-    /** The place is lost, and with it all tasks. */
+    /** Reports the loss of the ticket to all its tasks. */
     void lost(LossCause cause) {
         List<HeldTask> all = List.copyOf(held);
         held.clear();
