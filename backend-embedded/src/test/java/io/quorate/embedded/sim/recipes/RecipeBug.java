@@ -339,11 +339,13 @@ enum RecipeBug {
     /** A watcher reports a commit key by key. */
     TWO_REVISIONS_ARE_MIXED(
             Source.CONFIG,
-            "offer(read(batch));",
-            "for (io.quorate.spi.WatchBatch.Change each : batch.changes()) { offer(read("
-                    + "new WatchBatch(batch.revision(), batch.initial(), batch.gap(), List.of(each)))); }"),
+            "published.setState(read(batch));",
+            "for (io.quorate.spi.WatchBatch.Change each : batch.changes()) { ConfigSource source = read("
+                    + "new WatchBatch(batch.revision(), batch.initial(), batch.gap(), List.of(each)));"
+                    + " runUnlessClosed(() -> selector.offer(source)); }"),
     /** A revision stays refused although the codec works again. */
-    REFUSED_REVISION_IS_NOT_TRIED_AGAIN(Source.CONFIG, "nextAttempt.set(attempts.next(), this::evaluate);", ""),
+    REFUSED_REVISION_IS_NOT_TRIED_AGAIN(
+            Source.CONFIG_SELECTOR, "nextAttempt.set(attempts.next(), this::evaluate);", ""),
     /** A watcher ends with the session on which it began. */
     WATCHER_ENDS_WITH_ITS_SESSION(
             Source.FEED,
@@ -393,6 +395,7 @@ enum RecipeBug {
         static final String SWEEP = "recipes/job/Sweep.java";
         static final String DUE_TIMES = "recipes/job/DueTimes.java";
         static final String CONFIG = "recipes/config/LiveConfig.java";
+        static final String CONFIG_SELECTOR = "recipes/config/ConfigSelector.java";
         static final String LOOK = "recipes/lease/TryAcquireCheck.java";
         static final String SETTING = "recipes/lease/SettingWatch.java";
         static final String RULE = "recipes/lease/GrantRule.java";
