@@ -19,7 +19,7 @@ public final class CircuitBreakerOpenException extends QuorateException {
     private final Duration retryAfter;
 
     /**
-     * Creates it for a breaker in the given state.
+     * Creates an exception for a breaker in the given state.
      *
      * @param reason the reason of an override that forces the state, or {@code null} if there is none
      */

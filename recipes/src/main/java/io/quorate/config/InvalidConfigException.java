@@ -14,13 +14,13 @@ public final class InvalidConfigException extends QuorateException {
 
     private final transient List<String> problems;
 
-    /** Creates it from everything that is wrong; at least one problem. */
+    /** Creates an exception that lists everything that is wrong; at least one problem. */
     public InvalidConfigException(List<String> problems) {
         super(Outcome.DID_NOT_HAPPEN, "invalid configuration: " + String.join("; ", problems), null);
         this.problems = problems.stream().map(Printable::printable).toList();
     }
 
-    /** Creates it from a single problem. */
+    /** Creates an exception with a single problem. */
     public InvalidConfigException(String problem) {
         this(List.of(problem));
     }

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One instance of the shop as a program of its own, which {@link SharedBreaker} starts three times. It does what each
- * line of its input says, answers with one line, and ends with its input: whoever started it cannot leave it behind.
+ * line of its input says, answers with one line, and ends with its input: it cannot outlive the process that started
+ * it.
  */
 public final class ShopInstance {
 
