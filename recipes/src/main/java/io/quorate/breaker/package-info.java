@@ -10,9 +10,9 @@
  * that the gate names. All other work runs on the event loop of the session:
  *
  * <pre>
- *   watch batch ──▶ BreakerEntries ──▶ CircuitState.next ───▶ commit, which expects the revision that was judged
- *                         │                                            │
- *                         └──▶ Gate  ◀── LocalCircuit (this instance)  └──▶ the watch reports it to all instances
+ *   watch batch ──▶ BreakerEntries ──▶ CircuitState.next ───▶ commit, which expects the revision that was read
+ *                         │                                              │
+ *                         └──▶ Gate  ◀── LocalCircuit (this instance)    └──▶ the watch reports it to all instances
  * </pre>
  *
  * <p>{@code BreakerEntries} depends only on the entries at one revision, so two instances never disagree about the same

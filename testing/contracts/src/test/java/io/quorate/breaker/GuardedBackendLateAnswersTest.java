@@ -16,7 +16,7 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
 /**
- * Answers that come in a later phase than they were asked for lie: they are good while the backend is down, and bad
+ * Answers that come in a later state than they were asked for lie: they are good while the backend is down, and bad
  * once it is healthy. The guard must not believe them.
  */
 final class GuardedBackendLateAnswersTest {

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Calls that end in a later phase than they began in, and probes that end after their timeout, count for nothing.
+ * Calls that end in a later state than they began in, and probes that end after their timeout, count for nothing.
  *
  * <p>Here such late calls lie: they succeed while the service is down, and fail while it is healthy. All other calls
  * tell the truth. So the breaker must not close while the service is down, and must not open again once it is healthy.
@@ -132,10 +132,10 @@ final class LateAnswersTest {
             }
         }
 
-        /** One call in four takes long, and many of those outlive the phase. */
+        /** One call in four takes long, and many of those outlive the state. */
         private void begin(Instance instance, CircuitBreaker.Permission permission) {
             boolean isProbe = instance.is(CircuitBreaker.State.HALF_OPEN);
-            // The phase of a shared probe is the shared one, whether or not its instance is cut off for a moment.
+            // The state of a shared probe is the shared one, whether or not its instance is cut off for a moment.
             boolean isShared = isProbe && instance.view().authority() == CircuitBreaker.Authority.CLUSTER;
             ToIntFunction<Instance> phaseNow = isShared ? this::sharedPhaseOf : this::phaseOf;
             int circuitState = phaseNow.applyAsInt(instance);

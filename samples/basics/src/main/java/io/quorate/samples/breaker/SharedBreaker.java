@@ -52,10 +52,10 @@ public final class SharedBreaker {
     }
 
     private void runInProcesses(String uri, FlakyService service) throws Exception {
-        try (ShopProcess ana = ShopProcess.start(NAMES.get(0), uri, service.uri());
-                ShopProcess ben = ShopProcess.start(NAMES.get(1), uri, service.uri());
-                ShopProcess cleo = ShopProcess.start(NAMES.get(2), uri, service.uri())) {
-            for (ShopProcess shop : List.of(ana, ben, cleo)) {
+        try (ForkedShop ana = ForkedShop.start(NAMES.get(0), uri, service.uri());
+                ForkedShop ben = ForkedShop.start(NAMES.get(1), uri, service.uri());
+                ForkedShop cleo = ForkedShop.start(NAMES.get(2), uri, service.uri())) {
+            for (ForkedShop shop : List.of(ana, ben, cleo)) {
                 shop.awaitReady();
             }
             tell(List.of(ana, ben, cleo), service);

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Contract of guarded backends, for every backend: the guard judges by real figures and replies, stops new work, lets
+ * Contract of guarded backends, for every backend: the guard judges by real metrics and replies, stops new work, lets
  * work pass that other clients depend on, and closes by itself.
  *
  * <p>A backend's test module extends this class and supplies a fixture. That an open guard is open and a closed one

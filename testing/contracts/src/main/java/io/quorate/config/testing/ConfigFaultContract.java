@@ -88,8 +88,8 @@ abstract class ConfigFaultContract extends ConfigFileContract {
         publish(b, limits(1, 5));
         ConfigWatcher<Limits> watcher = limitsWatcher().start(a);
         first(watcher);
-        List<Integer> told = new CopyOnWriteArrayList<>();
-        watcher.onChange(change -> told.add(change.after().value().max()));
+        List<Integer> received = new CopyOnWriteArrayList<>();
+        watcher.onChange(change -> received.add(change.after().value().max()));
         Session old = session(a);
 
         fixture().expire(old);
@@ -99,8 +99,8 @@ abstract class ConfigFaultContract extends ConfigFileContract {
         publish(b, limits(1, 7));
         eventually(() -> watcher.current().value().max() == 7, "what happens later arrives");
 
-        eventually(() -> told.size() == 3, "each change arrives once");
-        assertThat(told).containsExactly(5, 6, 7);
+        eventually(() -> received.size() == 3, "each change arrives once");
+        assertThat(received).containsExactly(5, 6, 7);
         eventually(() -> fixture().audit().watches() == 1, "one watch is left");
     }
 

@@ -107,7 +107,7 @@ abstract class ConfigFileContract extends ConfigPublisherContract {
         fixture().startService();
     }
 
-    /** Replaces a file in one step, so that nobody reads half of it. */
+    /** Replaces a file in one step, so that the watcher never reads half of it. */
     private void replace(Path file, String text) throws IOException {
         Path written = Files.writeString(directory.resolve("written"), text);
         Files.move(written, file, StandardCopyOption.ATOMIC_MOVE);

@@ -12,15 +12,15 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** An instance of the shop in a JVM of its own, told what to do through its standard input. */
-final class ShopProcess implements Shop {
+/** An instance of the shop in a JVM of its own, which reads its commands from its standard input. */
+final class ForkedShop implements Shop {
 
     private final String name;
     private final Process process;
     private final BufferedWriter commands;
     private final BufferedReader answers;
 
-    private ShopProcess(String name, Process process) {
+    private ForkedShop(String name, Process process) {
         this.name = name;
         this.process = process;
         this.commands = new BufferedWriter(new OutputStreamWriter(process.getOutputStream(), StandardCharsets.UTF_8));
@@ -28,11 +28,11 @@ final class ShopProcess implements Shop {
     }
 
     /** Starts a JVM with the class path of this one, and does not wait until it is ready. */
-    static ShopProcess start(String name, String uri, URI service) throws IOException {
+    static ForkedShop start(String name, String uri, URI service) throws IOException {
         Process process = JavaProcess.builder(List.of(ShopInstance.class.getName(), name, uri, service.toString()))
                 .redirectError(Redirect.INHERIT)
                 .start();
-        return new ShopProcess(name, process);
+        return new ForkedShop(name, process);
     }
 
     /** Waits until it has opened its client. */
