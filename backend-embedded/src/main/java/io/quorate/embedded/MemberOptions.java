@@ -345,9 +345,9 @@ public final class MemberOptions {
         }
 
         /**
-         * Has the member listen for unmodified ZooKeeper clients, on the loopback interface, at a port number or at any
-         * that is free if it is 0. By default it does not. A client names the ports of all members that it can reach,
-         * and keeps its session when one of them fails.
+         * Lets the member listen for unmodified ZooKeeper clients, on the loopback interface, at a port number or at
+         * any that is free if it is 0. By default it does not. A client names the ports of all members that it can
+         * reach, and keeps its session when one of them fails.
          */
         public Builder zooKeeperPort(int value) {
             this.zooKeeperPort = OptionalInt.of(value);
@@ -355,7 +355,7 @@ public final class MemberOptions {
         }
 
         /**
-         * Has the member listen for ZooKeeper clients that use TLS, on an address that other machines may reach, such
+         * Lets the member listen for ZooKeeper clients that use TLS, on an address that other machines may reach, such
          * as {@code 0.0.0.0:2281}. It needs {@link MemberSecurity.MutualTls}: the member shows its own certificate, and
          * a client has to show one of the same authorities.
          */

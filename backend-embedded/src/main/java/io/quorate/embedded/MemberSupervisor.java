@@ -84,7 +84,7 @@ final class MemberSupervisor extends Host.Supervisor {
         this.known = alone(MemberStatus.stopped(config.id()));
     }
 
-    /** Returns what a member knows that has no connections. */
+    /** Returns the known state of a member without connections. */
     private Known alone(MemberStatus status) {
         return new Known(status, 0, Set.of(), MemberList.of(config.members().keySet()), 0, 0, Map.of());
     }
@@ -103,7 +103,7 @@ final class MemberSupervisor extends Host.Supervisor {
         return present;
     }
 
-    /** Returns what the member knew a moment ago; its status lacks the alerts of the network. */
+    /** Returns the member's recent state; its status lacks the alerts of the network. */
     Known known() {
         return known;
     }

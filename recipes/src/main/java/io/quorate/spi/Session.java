@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * the backend. Futures complete, listeners are called and scheduled tasks run on the {@linkplain #eventLoop() event
  * loop}.
  *
- * <p><b>Arguments</b> are immutable and checked before anything is sent; what is refused is refused by an exception
- * from the call itself. Keys are relative to the namespace of the session.
+ * <p><b>Arguments</b> are immutable and checked before anything is sent; the call itself throws for an invalid one.
+ * Keys are relative to the namespace of the session.
  *
  * <p><b>Order.</b> Operations of one session on one key take effect in the order in which they were issued, and many
  * may be in flight: a caller need not wait for one before issuing the next.

@@ -332,8 +332,8 @@ public final class MemberStorage implements Closeable {
         SnapshotInfo snapshot = writer.snapshot();
         checkNotBelowSnapshot(snapshot.lastIndex());
         readBack(writer);
-        write(meta().withLog(
-                        meta().mark(), new UnfinishedChange(UnfinishedChange.Kind.INSTALLATION, snapshot.lastIndex())));
+        UnfinishedChange installation = new UnfinishedChange(UnfinishedChange.Kind.INSTALLATION, snapshot.lastIndex());
+        write(meta().withLog(meta().mark(), installation));
         failStop.run("installing " + writer.fileName, () -> {
             snapshots.put(writer);
             snapshots.noteVerified(snapshot);

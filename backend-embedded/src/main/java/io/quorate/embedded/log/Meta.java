@@ -154,7 +154,7 @@ public record Meta(
         long boots = in.getLong();
         ListId memberList = new ListId(in.getLong(), in.getLong());
         long acceptedEpoch = in.getLong();
-        in.get(); // Says whether the leader is known. If not, its id is 0.
+        in.get(); // Whether the leader is known. If not, its id is 0.
         Accepted accepted = new Accepted(acceptedEpoch, (int) in.getLong(), in.getLong());
         boolean bootstrapped = in.get() == 1;
         int statusCode = in.get();

@@ -1,6 +1,6 @@
 package io.quorate.embedded.log;
 
-/** Says whether a member's files allow it to vote. */
+/** Whether a member's files allow it to vote. */
 public enum VotingStatus {
     /** The files contain everything that this member has acknowledged. */
     VOTER,

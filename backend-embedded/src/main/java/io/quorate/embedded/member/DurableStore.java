@@ -34,7 +34,7 @@ import org.slf4j.Logger;
  * <p>It has no thread of its own. Its {@link Runner} calls {@link #take} and {@link #perform} alternately. Each round
  * takes all waiting tasks, appends their records, makes them durable by one fsync, and then reports them. Other threads
  * write snapshots and read them back, so that appends need not wait. After a failure the store writes nothing more:
- * only recovery at the next start can tell which records are durable.
+ * only recovery at the next start can find out which records are durable.
  */
 final class DurableStore implements MemberStore {
 

@@ -3,7 +3,7 @@ package io.quorate.embedded.member;
 import java.time.Duration;
 
 /**
- * Says how long a leader waits before it removes the nodes that end by themselves.
+ * How long a leader waits before it removes the nodes that end by themselves.
  *
  * @param container the minimum time that an empty container stays; the leader removes it within twice this time
  * @param ttl the time that a node stays after its time to live has passed

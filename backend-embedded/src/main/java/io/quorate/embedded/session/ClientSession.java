@@ -283,7 +283,7 @@ public final class ClientSession implements Session {
         return state.get() == SessionState.EXPIRED ? new SessionExpiredException(id) : new SessionClosedException(id);
     }
 
-    /** Returns what the session watches, for people. Called on the loop. */
+    /** Returns the watched keys, for display. Called on the loop. */
     public List<String> openWatches() {
         return core.link.watches.names();
     }

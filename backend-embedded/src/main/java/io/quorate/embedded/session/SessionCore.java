@@ -76,7 +76,7 @@ final class SessionCore {
         }
     }
 
-    /** Gives the present member up, and looks for another one after a moment. */
+    /** Leaves the present member, and looks for another one after a moment. */
     void breakOff() {
         detach();
         attachAfter(LOST_LINK_DELAY);

@@ -93,7 +93,7 @@ final class SessionLink implements Serving.Client {
     }
 
     /**
-     * Gives the connection up, if there is one; returns whether there was. The operations in flight wait for the next
+     * Closes the connection, if there is one; returns whether there was. The operations in flight wait for the next
      * one.
      */
     boolean detach() {

@@ -65,7 +65,7 @@ final class SessionWatches {
         }
     }
 
-    /** Returns what is watched, for people. */
+    /** Returns the watched keys, for display. */
     List<String> names() {
         return groups.keySet().stream()
                 .map(place -> place.absolute() + " (" + place.scope() + ")")

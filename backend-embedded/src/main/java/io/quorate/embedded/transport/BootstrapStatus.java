@@ -1,7 +1,7 @@
 package io.quorate.embedded.transport;
 
 /**
- * Says whether a member has taken part in the ensemble. Other members ask for it before they begin.
+ * Whether a member has taken part in the ensemble. Other members ask for it before they begin.
  *
  * <p>A member with an empty directory may only start as a voter if the cluster is new. Only the other members know
  * whether it is.

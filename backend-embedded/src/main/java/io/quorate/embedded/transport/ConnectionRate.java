@@ -87,7 +87,7 @@ final class ConnectionRate {
         return bucket.take(now) && strangers.take(now);
     }
 
-    /** Returns what all addresses of the same customer begin with. */
+    /** Returns the common prefix of all addresses of one customer. */
     private static ByteBuffer site(InetAddress address) {
         byte[] bytes = address.getAddress();
         return ByteBuffer.wrap(bytes, 0, Math.min(bytes.length, IPV6_SITE_BYTES));

@@ -18,7 +18,7 @@ public final class HandshakeEviction {
 
     private HandshakeEviction() {}
 
-    /** Returns what all addresses of one customer share, given an address in its long form. */
+    /** Returns the common prefix of all addresses of one customer, given an address in its long form. */
     public static String origin(String address) {
         int end = -1;
         for (int part = 0; part < IPV6_PARTS; part++) {

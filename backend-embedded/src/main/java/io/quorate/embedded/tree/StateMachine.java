@@ -168,8 +168,8 @@ public final class StateMachine {
     }
 
     /**
-     * Returns what the log says about the ensemble. It is a part of the state, because the records about it are deleted
-     * one day.
+     * Returns the roster that the log contains. It is a part of the state, because the records about it are deleted one
+     * day.
      */
     public Roster roster() {
         return roster;

@@ -182,7 +182,7 @@ final class ClientSocket {
         return tls == null ? access.identify(address) : access.identify(address, tls.subject());
     }
 
-    /** Has a task run whenever something was sent. */
+    /** Sets a task that runs after each write. */
     void onSent(Runnable task) {
         onSent = task;
     }

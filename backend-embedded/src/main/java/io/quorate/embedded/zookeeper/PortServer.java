@@ -305,7 +305,9 @@ public final class PortServer implements AutoCloseable {
 
     // ---- faults
 
-    /** Has the leader end the session of a client as if it had been silent for too long. Any thread may call this. */
+    /**
+     * Asks the leader to end the session of a client as if it had been silent for too long. Any thread may call this.
+     */
     public void expire(long session) {
         ensemble.submit(() -> members.forEach(clients -> clients.expire(session)));
     }
@@ -316,7 +318,7 @@ public final class PortServer implements AutoCloseable {
     }
 
     /**
-     * Has a test decide what becomes of the messages of a session. Any thread may call this.
+     * Lets a test interfere with the messages of a session. Any thread may call this.
      *
      * @param interference {@code null} for none any more
      */

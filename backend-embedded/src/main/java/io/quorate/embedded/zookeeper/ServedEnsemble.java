@@ -39,6 +39,6 @@ public interface ServedEnsemble {
     /** Runs a task on the loop after a delay. Only the loop calls this. */
     void runAfter(Duration delay, Runnable task);
 
-    /** Returns what lets the port's thread do the work of the loop. */
+    /** Returns the means by which the port's thread runs the ensemble's loop. */
     Driving driving();
 }

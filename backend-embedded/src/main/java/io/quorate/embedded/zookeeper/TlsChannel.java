@@ -146,7 +146,7 @@ final class TlsChannel {
         return !encrypted.hasRemaining();
     }
 
-    /** Says that nothing follows, if the socket takes it. */
+    /** Sends TLS's close_notify, if the socket takes it. */
     void end() throws IOException {
         engine.closeOutbound();
         int unused = write(NOTHING);

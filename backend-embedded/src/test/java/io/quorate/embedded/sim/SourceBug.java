@@ -201,10 +201,7 @@ enum SourceBug {
             Check.SCENARIOS, "log/SnapshotFileWriter.java", "file.force(true); file.close();", "file.close();"),
     /** An interrupted installation looks like damage. */
     INSTALLATION_IS_NOT_ANNOUNCED(
-            Check.SCENARIOS,
-            Source.STORAGE,
-            "write(meta().withLog(meta().mark(), new UnfinishedChange(UnfinishedChange.Kind.INSTALLATION, snapshot.lastIndex())));",
-            ""),
+            Check.SCENARIOS, Source.STORAGE, "write(meta().withLog(meta().mark(), installation));", ""),
 
     // ---- the replicated state
 

@@ -71,7 +71,7 @@ final class JobCommand implements Runnable {
         }
     }
 
-    /** Returns what keeps the job from its next run, if anything does. */
+    /** Returns the reason that delays the job's next run, if there is one. */
     private static String state(JobSnapshot job, QueueView turns) {
         if (job.pause().isPresent()) {
             return "paused";

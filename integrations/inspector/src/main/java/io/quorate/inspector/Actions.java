@@ -43,7 +43,7 @@ final class Actions {
     }
 
     /**
-     * Does what the page asks for, and returns what was done, in words.
+     * Performs the action that the page asks for, and returns a description of it.
      *
      * @throws OutcomeUnknownException if the backend did not confirm it within the operation timeout of the client
      */

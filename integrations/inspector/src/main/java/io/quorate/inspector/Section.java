@@ -40,7 +40,7 @@ abstract class Section<T> {
     /** Adds what the page shows of the one that the operator has chosen. */
     void details(String name, T state, Map<String, Object> item) throws InterruptedException {}
 
-    /** Returns what an operator should look at; empty if all is well. */
+    /** Returns the problems that need an operator; empty if all is well. */
     Optional<String> problem(T state) {
         return Optional.empty();
     }

@@ -9,10 +9,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Says in words what a transaction has changed: which session, when, and which keys. Values are left out, because they
- * may be secrets.
- */
+/** Describes a transaction: which session, when, and which keys. Values are left out, because they may be secrets. */
 final class TransactionText {
 
     private TransactionText() {}

@@ -48,7 +48,7 @@ final class Interferences<C> {
         }
     }
 
-    /** Returns what the first interference does that does anything to a message. */
+    /** Returns the outcome of a message according to the first interference that affects it. */
     private static Interference.Delivery delivery(List<Interference> all, Interference.Message message) {
         for (Interference each : all) {
             Interference.Delivery delivery = each.deliveryOf(message);
