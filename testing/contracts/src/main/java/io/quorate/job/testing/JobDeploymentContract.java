@@ -2,8 +2,6 @@ package io.quorate.job.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.Bytes;
-import io.quorate.Commit;
 import io.quorate.Quorate;
 import io.quorate.job.JobSnapshot.Outcome;
 import io.quorate.job.Schedule;
@@ -12,6 +10,7 @@ import io.quorate.job.ScheduledJob.MissedRuns;
 import io.quorate.spi.testing.Fault;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -143,19 +142,41 @@ public abstract class JobDeploymentContract extends JobContract {
         assertThat(log.dueTimes()).containsExactly(day("01-02"), day("01-03"));
     }
 
-    /** The entry has no line about its schedule. Its next due time shows whether the schedule is the same. */
+    /** The two schedules differ in one hour of the day only. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void entryOfAnEarlierReleaseIsUnderstood(boolean isSame) {
-        String value = "quorate job 1\ndecidedUntil=" + day("01-10") + "\nnextDueAt=" + day("02-10");
-        await(open("old")
-                .commitAsync(Commit.builder().create(ENTRY, Bytes.utf8(value)).build()));
-        clock.set(day("02-25"));
+    void scheduleWithOneMoreHourIsANewOne(boolean asLambda) {
+        Schedule former = Schedule.cron("0 */5 9-17 * * *", ZoneOffset.UTC);
+        Schedule longer = Schedule.cron("0 */5 9-18 * * *", ZoneOffset.UTC);
+        clock.set(minute(180));
+        ScheduledJob before = start("a", asLambda ? former::next : former, log.brief("a"));
 
-        start("a", isSame ? ON_THE_10TH : ON_THE_11TH, log.brief("a"));
-        eventuallyIdle();
+        deploy(before, minute(511), asLambda ? longer::next : longer, MissedRuns.LATEST);
 
-        assertThat(log.dueTimes()).isEqualTo(isSame ? List.of(day("02-10")) : List.of());
+        assertThat(log.size()).isZero();
+    }
+
+    /** No sample of due times reaches so far. */
+    @Test
+    void cronThatDiffersOnlyInADistantMonthIsANewOne() {
+        ScheduledJob before = start("a", Schedule.cron("0 * * 1-10 *", ZoneOffset.UTC), log.brief("a"));
+
+        deploy(before, day("11-15"), Schedule.cron("0 * * 1-11 *", ZoneOffset.UTC), MissedRuns.LATEST);
+
+        assertThat(log.size()).isZero();
+    }
+
+    @Test
+    void restartWithAnotherSpellingCatchesUp() {
+        ScheduledJob before = start("a", DAILY, log.brief("a"));
+
+        deploy(
+                before,
+                day("01-02").plusSeconds(3_600),
+                Schedule.quartzCron("0 0 0 ? * 1-7", ZoneId.of("UTC")),
+                MissedRuns.ALL);
+
+        assertThat(log.dueTimes()).containsExactly(day("01-02"));
     }
 
     // ---- restarts and outages

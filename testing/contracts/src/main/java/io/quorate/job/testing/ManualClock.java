@@ -3,10 +3,12 @@ package io.quorate.job.testing;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** A wall clock that stands still until a test sets it. */
 public final class ManualClock implements InstantSource {
 
+    private final AtomicInteger readings = new AtomicInteger();
     private volatile Instant now;
 
     /** Creates a clock that shows an instant. */
@@ -16,6 +18,7 @@ public final class ManualClock implements InstantSource {
 
     @Override
     public Instant instant() {
+        readings.incrementAndGet();
         return now;
     }
 
@@ -27,5 +30,10 @@ public final class ManualClock implements InstantSource {
     /** Puts the clock forward. */
     public void advance(Duration duration) {
         now = now.plus(duration);
+    }
+
+    /** Returns how often the clock was read. */
+    int readings() {
+        return readings.get();
     }
 }

@@ -3,21 +3,26 @@ package io.quorate.job.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
+import io.quorate.job.JobRun;
 import io.quorate.job.JobSnapshot.Outcome;
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
 import io.quorate.job.ScheduledJob.MissedRuns;
 import io.quorate.leader.testing.Closings;
+import io.quorate.recipe.RecipeState;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.testing.BackendFixture;
 import io.quorate.spi.testing.ModelFixture;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -261,6 +266,173 @@ final class JobOutageTest extends JobContract {
         eventually(() -> log.dueTimes().contains(minute(120)), "the next due time runs");
         assertThat(runs(Outcome.SUCCEEDED)).hasSize(1);
         log.last().end.complete(null);
+    }
+
+    /** The close comes before the claim, while it is on its way, or after its reply. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void closeAtTheDueTimeLosesNoRun(boolean closesClient) {
+        int hours = 0;
+        for (int micros = 0; micros <= 20_000; micros += 500) {
+            Quorate client = open("a");
+            ScheduledJob job = start(client, EACH_HOUR, log.brief("a"), builder -> builder);
+            pass(2);
+            Instant dueAt = minute(60 * ++hours);
+            int readings = clock.readings();
+            clock.set(dueAt);
+            while (clock.readings() == readings) {
+                fixture().virtualTime().orElseThrow().advance(Duration.ofNanos(500_000));
+            }
+            fixture().virtualTime().orElseThrow().advance(Duration.ofNanos(micros * 1_000L));
+
+            await(closesClient ? client.closeAsync() : job.closeAsync());
+            ScheduledJob next = start("b", EACH_HOUR, log.brief("b"));
+            pass(2);
+            await(next.closeAsync());
+
+            assertThat(log.dueTimes())
+                    .as("closed after %d microseconds", micros)
+                    .hasSize(hours)
+                    .endsWith(dueAt);
+            assertThat(runs(Outcome.LOST)).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1", "6, 0"})
+    void restartBesideAnotherScheduleCatchesUpIfBrief(int minutesLate, int runs) {
+        start("old", Schedule.every(Duration.ofDays(1)), log.brief("old"));
+        eventuallyIdle();
+        ScheduledJob canary = start("new", EACH_HOUR, log.brief("new"));
+        pass(2);
+        await(canary.closeAsync());
+
+        clock.set(minute(60 + minutesLate));
+        start("new", EACH_HOUR, log.brief("new"));
+        pass(5);
+
+        assertThat(log.size()).isEqualTo(runs);
+        assertThat(current().runs()).extracting(run -> run.dueAt()).containsExactly(minute(60));
+    }
+
+    @Test
+    void soleInstanceAbandonsATaskThatHangsAfterALoss() {
+        Quorate client = open("a");
+        ScheduledJob job = start(client, EACH_MINUTE, log.lasting("a"), builder -> builder);
+        advanceToRun(minute(1));
+        RunLog.Entry hanging = log.last();
+
+        fixture().expire(session(client));
+        pass(30);
+
+        assertThat(current().running()).isEmpty();
+        assertThat(job.state()).isEqualTo(RecipeState.DEGRADED);
+        assertThat(job.lastFailure().orElseThrow()).hasMessageContaining("ignored the request to stop");
+        advanceToRun(minute(2));
+        assertThat(log.last().run.token()).isGreaterThan(hanging.run.token());
+
+        hanging.end.complete(null);
+        eventually(() -> job.state() == RecipeState.ACTIVE, "the job has recovered");
+        log.last().end.complete(null);
+    }
+
+    @Test
+    void outageAfterARunDoesNotCountAsAHang() {
+        Quorate client = open("a");
+        ScheduledJob job = start(client, EACH_HOUR, log.lasting("a"), builder -> builder);
+        advanceToRun(minute(60));
+
+        fixture().stopService();
+        log.last().end.complete(null);
+        pass(120);
+
+        assertThat(job.state()).isEqualTo(RecipeState.JOINING);
+        fixture().startService();
+    }
+
+    /** An idle instance hands over every ten minutes, so with the longer interval each one leads before each run. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 700})
+    void instanceWhoseTaskFailsLeavesRunsToAHealthyOne(int secondsBetweenRuns) {
+        AtomicBoolean isBroken = new AtomicBoolean(true);
+        ScheduledJob broken = start(
+                "a",
+                EACH_HOUR,
+                run -> isBroken.get() ? failure("a", run) : log.brief("a").run(run));
+        eventuallyIdle();
+        ScheduledJob healthy = start("b", EACH_HOUR, log.brief("b"));
+
+        passHours(1, 20, secondsBetweenRuns);
+
+        assertThat(log.size()).isEqualTo(20);
+        assertThat(log.all()).filteredOn(entry -> entry.instance.equals("a")).hasSizeBetween(1, 2);
+        assertThat(broken.state()).isEqualTo(RecipeState.DEGRADED);
+        assertThat(broken.lastFailure().orElseThrow()).hasMessage("the database is down");
+
+        isBroken.set(false);
+        await(healthy.closeAsync());
+        passHours(21, 21, 2);
+
+        assertThat(log.last().instance).isEqualTo("a");
+        assertThat(broken.state()).isEqualTo(RecipeState.ACTIVE);
+    }
+
+    @Test
+    void taskThatFailsEverywhereRunsForEachDueTime() {
+        start("a", EACH_HOUR, run -> failure("a", run));
+        start("b", EACH_HOUR, run -> failure("b", run));
+        eventuallyIdle();
+
+        passHours(1, 6, 2);
+
+        assertThat(runs(Outcome.FAILED)).hasSize(6);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, SUCCEEDED", "3, FAILED"})
+    void failedTaskIsRetriedAfterGrowingDelays(int failures, Outcome outcome) {
+        start(
+                "a",
+                EACH_HOUR,
+                run -> log.size() < failures
+                        ? failure("a", run)
+                        : log.brief("a").run(run),
+                builder -> builder.retries(2, Duration.ofSeconds(10)));
+        advanceToRun(minute(60));
+
+        pass(29);
+        assertThat(log.size()).isEqualTo(2);
+        pass(600);
+
+        assertThat(log.all()).extracting(entry -> entry.run.isRepeated()).containsExactly(false, true, true);
+        assertThat(current().runs()).extracting(run -> run.outcome()).containsExactly(outcome);
+    }
+
+    @Test
+    void closeDoesNotWaitForARetry() {
+        ScheduledJob job =
+                start("a", EACH_HOUR, run -> failure("a", run), builder -> builder.retries(2, Duration.ofSeconds(5)));
+        advanceToRun(minute(60));
+        pass(1);
+
+        CompletableFuture<Void> closed = job.closeAsync();
+        pass(1);
+
+        assertThat(closed).isDone();
+        assertThat(runs(Outcome.FAILED)).hasSize(1);
+    }
+
+    private CompletionStage<?> failure(String instance, JobRun run) {
+        return log.brief(instance).run(run).thenRun(() -> {
+            throw new IllegalStateException("the database is down");
+        });
+    }
+
+    private void passHours(int first, int last, int secondsEach) {
+        for (int hour = first; hour <= last; hour++) {
+            clock.set(minute(60 * hour));
+            pass(secondsEach);
+        }
     }
 
     private void pass(int seconds) {
