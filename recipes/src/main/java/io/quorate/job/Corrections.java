@@ -12,11 +12,11 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * Remembers what became of the runs whose turn ended before the backend confirmed the result.
+ * Remembers what became of the runs whose term ended before the backend confirmed the result.
  *
- * <p>The next turn records such a run as lost. Only this instance knows that the body never began, or that it
- * succeeded. It corrects the entry as soon as it can, without a turn: a token belongs to one run, so a correction
- * cannot affect another one, and has no effect the second time. Confined to the flow of the job.
+ * <p>The next term records such a run as lost. Only this instance knows that the task never began, or that it
+ * succeeded. It corrects the entry as soon as it can, without a term: a token belongs to one run, so a correction
+ * cannot affect another one, and has no effect the second time. Confined to the job's serial executor.
  */
 final class Corrections {
 
@@ -27,12 +27,12 @@ final class Corrections {
         this.settings = settings;
     }
 
-    /** Notes a claim that may have taken effect, or may still do so, and whose body will never begin. */
+    /** Notes a claim that may have taken effect, or may still do so, and whose task will never begin. */
     void neverBegan(long token, boolean requested) {
         add(record -> takenBack(record, token, requested));
     }
 
-    /** Notes a run that succeeded while its instance had the turn. */
+    /** Notes a run that succeeded while its instance led. */
     void succeeded(Run run) {
         add(record -> unfinished(record, run.token())
                 .map(open -> replaced(withoutOverdue(record, run.dueAt()), open, run))
@@ -55,7 +55,7 @@ final class Corrections {
         return next;
     }
 
-    /** Takes back a claim whose body has not begun. It has no effect if an operator has deleted the entry since. */
+    /** Takes back a claim whose task has not begun. It has no effect if an operator has deleted the entry since. */
     JobRecord takenBack(JobRecord record, long token, boolean requested) {
         Optional<Run> found = unfinished(record, token);
         if (found.isEmpty()) {

@@ -10,6 +10,7 @@ import java.time.temporal.TemporalAdjusters;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -20,6 +21,7 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The local times that a cron expression names. */
@@ -300,6 +302,19 @@ final class CronExpression {
         return hour < 0
                 ? Optional.empty()
                 : Optional.of(LocalTime.of(hour, minutes.nextSetBit(0), seconds.nextSetBit(0)));
+    }
+
+    /** Returns a text that two expressions share if they name the same local times. */
+    String canonicalForm() {
+        // A rule for days depends only on the length of the month and on its first weekday. These years have all pairs.
+        BitSet dates = new BitSet();
+        LocalDate.of(2000, 1, 1)
+                .datesUntil(LocalDate.of(2028, 1, 1))
+                .filter(date -> months.get(date.getMonthValue()) && days.test(date))
+                .forEach(date -> dates.set((int) date.toEpochDay()));
+        return Stream.of(seconds, minutes, hours, dates, years)
+                .map(values -> HexFormat.of().formatHex(values.toByteArray()))
+                .collect(Collectors.joining(" "));
     }
 
     @Override

@@ -18,7 +18,7 @@ import java.util.Optional;
  * forward, the old offset still counts for the local times that were skipped. After they were put back, local times
  * that repeat are left out, unless the expression leaves the hour open.
  */
-public final class CronSchedule implements Schedule {
+final class CronSchedule implements Schedule {
 
     private final CronExpression expression;
     private final ZoneId zone;
@@ -29,17 +29,17 @@ public final class CronSchedule implements Schedule {
     }
 
     /** See {@link Schedule#cron}. */
-    public static CronSchedule cron(String expression, ZoneId zone) {
+    static CronSchedule cron(String expression, ZoneId zone) {
         return new CronSchedule(CronExpression.parse(expression), zone);
     }
 
     /** See {@link Schedule#quartzCron}. */
-    public static CronSchedule quartzCron(String expression, ZoneId zone) {
+    static CronSchedule quartzCron(String expression, ZoneId zone) {
         return new CronSchedule(CronExpression.parseQuartz(expression), zone);
     }
 
     /** See {@link Schedule#daily}. */
-    public static CronSchedule daily(LocalTime time, ZoneId zone) {
+    static CronSchedule daily(LocalTime time, ZoneId zone) {
         if (time.getNano() != 0) {
             throw new IllegalArgumentException("the time of a daily job must be whole seconds, but is " + time);
         }
@@ -90,6 +90,11 @@ public final class CronSchedule implements Schedule {
                 .nextOrSame(local)
                 .filter(due -> due.isBefore(last.getDateTimeAfter()))
                 .map(due -> due.toEpochSecond(last.getOffsetBefore()));
+    }
+
+    /** Returns a text that two schedules share if they name the same local times in the same zone, in any spelling. */
+    String identity() {
+        return expression.canonicalForm() + " " + zone.normalized();
     }
 
     @Override

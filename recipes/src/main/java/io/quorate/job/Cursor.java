@@ -8,8 +8,8 @@ import java.util.Optional;
  *
  * @param beginning the cursor covers no due time up to this instant
  * @param decidedUntil every due time of this schedule up to this instant has run, waits for its run, or was skipped
- * @param fingerprint identifies the schedule by its due times after that instant
- * @param next the first of those due times; empty if there is none, or if it was recorded as skipped
+ * @param fingerprint identifies the schedule, see {@link Fingerprints}
+ * @param next the first due time after that instant; empty if there is none, or if it was recorded as skipped
  */
 record Cursor(Instant beginning, Instant decidedUntil, String fingerprint, Optional<Instant> next) {
 

@@ -12,22 +12,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The schedule of one instance, and the time since which the instance has it.
  *
- * <p>A lambda has no name that survives a restart, so a schedule is recognised by its due times: the next few after a
- * cursor, and samples from the four weeks that follow. Two schedules with the same answers share a cursor until they
- * differ.
- *
- * <p>Confined to the flow of the job, except for {@link #started}.
+ * <p>Confined to the job's serial executor, except for {@link #started}.
  */
 final class DeployedSchedule {
 
-    private static final int CONSECUTIVE_SAMPLES = 8;
-
-    /** The distance of the first later sample. It doubles each time, and so meets many times of the day. */
-    private static final Duration FIRST_DISTANCE = Duration.ofSeconds(37);
-
-    private static final int LATER_SAMPLES = 17;
-
     private final Schedule schedule;
+    private final Fingerprints fingerprints;
     private volatile @Nullable Instant startedAt;
 
     /** The last time at which no due time of this instance was undecided. */
@@ -35,6 +25,7 @@ final class DeployedSchedule {
 
     DeployedSchedule(Schedule schedule) {
         this.schedule = schedule;
+        this.fingerprints = new Fingerprints(schedule);
     }
 
     /** Notes the start of the job. Returns the time of the first call. */
@@ -63,41 +54,13 @@ final class DeployedSchedule {
     /** Returns the cursor of this schedule in a record. */
     Optional<Cursor> cursorIn(JobRecord record) {
         return record.cursors().stream()
-                .filter(cursor -> cursor.fingerprint().equals(fingerprint(cursor.decidedUntil())))
+                .filter(cursor -> fingerprints.matches(cursor.fingerprint(), cursor.decidedUntil()))
                 .findFirst();
     }
 
     /** Returns the cursor of this schedule at an instant. */
     Cursor cursorAt(Instant beginning, Instant instant) {
-        return new Cursor(beginning, instant, fingerprint(instant), after(instant));
-    }
-
-    private String fingerprint(Instant instant) {
-        Optional<Instant> due = after(instant);
-        long hash = mixed(0, due);
-        for (int i = 1; i < CONSECUTIVE_SAMPLES; i++) {
-            due = due.flatMap(this::sample);
-            hash = mixed(hash, due);
-        }
-        for (int i = 0; i < LATER_SAMPLES; i++) {
-            hash = mixed(hash, sample(instant.plus(FIRST_DISTANCE.multipliedBy(1L << i))));
-        }
-        return Long.toHexString(hash);
-    }
-
-    /** A schedule may fail for a distant time, for example because its calendar ends before. */
-    private Optional<Instant> sample(Instant instant) {
-        try {
-            return after(instant);
-        } catch (RuntimeException e) {
-            return Optional.empty();
-        }
-    }
-
-    private static long mixed(long hash, Optional<Instant> due) {
-        long value = due.map(time -> time.getEpochSecond() * 1_000_000_000L + time.getNano())
-                .orElse(-1L);
-        return Long.rotateLeft((hash + value) * 0x9E3779B97F4A7C15L, 29);
+        return new Cursor(beginning, instant, fingerprints.at(instant), after(instant));
     }
 
     /** Returns whether an instant is a due time. */

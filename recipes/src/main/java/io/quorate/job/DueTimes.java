@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides what becomes of the due times of a job: which one runs next, and which ones are skipped. It changes nothing
- * in the backend. Confined to the flow of the job.
+ * in the backend. Confined to the job's serial executor.
  *
  * <pre>
  *                       claim                    end
@@ -26,7 +26,7 @@ final class DueTimes {
     /** How many due times wait for a late run, at most. */
     static final int MAX_OVERDUE = 100;
 
-    /** How often a run is repeated whose instance crashed: the body may be the reason. */
+    /** How often a run is repeated whose instance crashed: the task may be the reason. */
     static final int MAX_REPETITIONS = 3;
 
     /** A delay that is no absence of the job, such as that of a handover between two instances. */
@@ -40,7 +40,7 @@ final class DueTimes {
     /** The last time at which this instance saw the job advance, by its own clock. */
     private @Nullable Instant servedAt;
 
-    /** An instance during its turn, which has a fencing token. */
+    /** An instance during its term, which has a fencing token. */
     record Runner(String instance, long token) {}
 
     /**
@@ -75,11 +75,11 @@ final class DueTimes {
             return new Decision(record, open, false);
         }
         Sweep sweep = new Sweep(schedule, open.isPresent() ? lost(record, open.get()) : record, runner, now);
-        sweep.skipUnserved();
+        sweep.skipUnserved(settings.tolerance());
         if (record.pause().isEmpty() && record.requestedAt().isEmpty()) {
             decidePassed(sweep, now);
         }
-        Decision decision = next(sweep.finishInTurn(), runner, now);
+        Decision decision = next(sweep.finishLeading(), runner, now);
         return new Decision(withNext(decision.record()), decision.run(), decision.requested());
     }
 
@@ -105,7 +105,7 @@ final class DueTimes {
         return record.withNextDueAt(record.overdue().stream().findFirst().or(() -> schedule.after(decidedUntil)));
     }
 
-    /** Returns whether the latest turn was that of an instance with another schedule. */
+    /** Returns whether the latest term was that of an instance with another schedule. */
     boolean hasOtherSchedule(JobRecord record, Instant now) {
         Optional<Cursor> own = schedule.cursorIn(record);
         own.ifPresent(cursor -> schedule.saw(cursor, now));
@@ -113,7 +113,7 @@ final class DueTimes {
                 && !own.equals(record.cursors().stream().findFirst());
     }
 
-    /** Adds the due times of an instance that waits for its turn, so that the instance with the turn runs them. */
+    /** Adds the due times of an instance that waits to lead, so that the leader runs them. */
     JobRecord offer(JobRecord record, Runner runner, Instant now) {
         if (!hasOtherSchedule(record, now)
                 || record.running().isPresent()
@@ -122,7 +122,7 @@ final class DueTimes {
             return record;
         }
         Sweep sweep = new Sweep(schedule, record, runner, now);
-        sweep.skipUnserved();
+        sweep.skipUnserved(settings.tolerance());
         decidePassed(sweep, now);
         JobRecord next = sweep.finishWaiting();
         return next.overdue().isEmpty() ? next : withNext(next);
@@ -153,12 +153,12 @@ final class DueTimes {
             next = next.withOverdueFirst(ended.dueAt());
         }
         Sweep sweep = new Sweep(schedule, next, runner, now);
-        sweep.skipUnserved();
+        sweep.skipUnserved(settings.tolerance());
         if (next.pause().isEmpty()) {
             // A run that was asked for at 01:59 must not cost the one of 02:00.
             sweep.decide(now, requested ? 1 : 0, "the run of " + ended.dueAt() + " was in progress");
         }
-        return withNext(sweep.finishInTurn());
+        return withNext(sweep.finishLeading());
     }
 
     private JobRecord lost(JobRecord record, Run run) {
@@ -209,7 +209,7 @@ final class DueTimes {
             return true;
         }
         return served != null
-                && sweep.hadLatestTurn()
+                && sweep.hadLatestTerm()
                 && !served.isAfter(now)
                 && schedule.after(served).filter(due -> !due.isAfter(recently)).isEmpty();
     }

@@ -9,13 +9,13 @@ import java.util.Optional;
  *
  * @param interval whole milliseconds
  */
-public record FixedInterval(Duration interval) implements Schedule {
+record FixedInterval(Duration interval) implements Schedule {
 
     private static final Duration SHORTEST = Duration.ofSeconds(1);
     private static final Duration LONGEST = Duration.ofDays(36_500);
 
     /** Checks the range. */
-    public FixedInterval {
+    FixedInterval {
         if (interval.compareTo(SHORTEST) < 0 || interval.compareTo(LONGEST) > 0) {
             throw new IllegalArgumentException("the interval of a schedule must be between " + SHORTEST + " and "
                     + LONGEST + ", but is " + interval);

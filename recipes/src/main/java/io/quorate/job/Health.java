@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether an instance whose task has failed leaves the next runs to the others.
  *
- * <p>The instance yields only while runs succeed elsewhere, which shows that the fault is its own. It yields 4, 16 and
- * then 64 runs after successive failures, and tries one in between. Confined to the job's serial executor, except for
- * {@link #degradation()}.
+ * <p>The instance yields the next run, and further ones while they succeed, which shows that the fault is its own.
+ * After successive failures it yields 4, 16 and then 64 runs, and tries one in between. Confined to the job's serial
+ * executor, except for {@link #lastFailure()}.
  */
 final class Health {
 
@@ -22,10 +22,10 @@ final class Health {
     /** One of so many latest runs must have succeeded. The others may be the attempts of further failing instances. */
     private static final int RECENT_RUNS = 3;
 
-    /** If the leadership returns so soon and without a run, no other instance wants it. */
+    /** If the leadership comes back so soon and without a run, no other instance wants it. */
     private static final Duration ALONE_WITHIN = Duration.ofMinutes(1);
 
-    private @Nullable Throwable failure;
+    private volatile @Nullable Throwable lastFailure;
     private long failedToken;
     private int runsToYield;
     private int runsYielded;
@@ -34,16 +34,14 @@ final class Health {
     private long yieldedAfter;
 
     private long yieldedAtNanos;
-    private volatile @Nullable Throwable degradation;
 
     void succeeded() {
-        failure = null;
-        degradation = null;
+        lastFailure = null;
         runsToYield = 0;
     }
 
     void failed(long token, Throwable cause) {
-        failure = cause;
+        lastFailure = cause;
         failedToken = token;
         runsToYield = runsToYield == 0 ? FIRST_YIELD : Math.min(LONGEST_YIELD, runsToYield * 4);
         runsYielded = 0;
@@ -55,23 +53,26 @@ final class Health {
                 .filter(run -> run.outcome() != Outcome.SKIPPED && run.token() > failedToken)
                 .limit(RECENT_RUNS)
                 .toList();
-        if (failure == null || recent.stream().noneMatch(run -> run.outcome() == Outcome.SUCCEEDED)) {
+        boolean othersFail = !recent.isEmpty() && recent.stream().noneMatch(run -> run.outcome() == Outcome.SUCCEEDED);
+        if (lastFailure == null || othersFail) {
             return false;
         }
-        long latest = recent.get(0).token();
-        boolean isNewRun = latest != yieldedAfter;
-        if (isNewRun ? runsYielded >= runsToYield : nowNanos - yieldedAtNanos < ALONE_WITHIN.toNanos()) {
+        long latest = recent.isEmpty() ? failedToken : recent.get(0).token();
+        if (latest != yieldedAfter) {
+            if (runsYielded == runsToYield) {
+                return false;
+            }
+            runsYielded++;
+        } else if (nowNanos - yieldedAtNanos < ALONE_WITHIN.toNanos()) {
             return false;
         }
-        runsYielded += isNewRun ? 1 : 0;
         yieldedAfter = latest;
         yieldedAtNanos = nowNanos;
-        degradation = failure;
         return true;
     }
 
-    /** Returns the failure for which this instance has yielded, until one of its runs succeeds. */
-    Optional<Throwable> degradation() {
-        return Optional.ofNullable(degradation);
+    /** Returns the failure of the task on this instance, unless it has succeeded here since. */
+    Optional<Throwable> lastFailure() {
+        return Optional.ofNullable(lastFailure);
     }
 }

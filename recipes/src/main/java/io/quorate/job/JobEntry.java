@@ -1,5 +1,6 @@
 package io.quorate.job;
 
+import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Entry;
 import io.quorate.Guard;
@@ -12,10 +13,10 @@ import io.quorate.job.JobSnapshot.Outcome;
 import io.quorate.job.JobSnapshot.Run;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.Update;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -55,7 +56,7 @@ final class JobEntry {
         this.serialExecutor = serialExecutor;
     }
 
-    /** Begins to follow the entry. Called by the flow. */
+    /** Begins to follow the entry. Called by the job's serial executor. */
     void follow(Runnable onChange) {
         // As a part, so that a run can still be recorded while the client is closing.
         Watcher<SeenEntry> started = context.forParts().watch("scheduled job", name, key, new SeenEntry.Follower());
@@ -66,7 +67,7 @@ final class JobEntry {
         });
     }
 
-    /** Stops following the entry. Called by the flow. */
+    /** Stops following the entry. Called by the job's serial executor. */
     void close() {
         Watcher<SeenEntry> started = watcher;
         if (started != null) {
@@ -98,77 +99,78 @@ final class JobEntry {
 
     // ---- changing
 
+    /** A decision, and the record on which it was made. */
+    private record Change(JobRecord before, Decision decision) {
+
+        boolean isEmpty() {
+            return before.equals(decision.record());
+        }
+
+        Update<Change> toUpdate() {
+            return isEmpty() ? Update.keep(this) : Update.put(decision.record().format(), this);
+        }
+    }
+
     /**
-     * Decides on the record that was seen last, and commits the decision. Decides again if the entry has changed since.
+     * Decides during a term, and commits the decision under its guard.
      *
-     * @param guard under which the commit happens
+     * <p>The first attempt uses the entry that the watch has reported, and not {@link RecipeContext#update}: an idle
+     * instance decides each second and must send nothing, and a claim takes one round trip.
      */
     CompletableFuture<Decision> change(Guard guard, Function<JobRecord, Decision> decide) {
         Optional<Entry> last = seen().entry();
+        Function<Optional<Entry>, Change> onEntry = entry -> {
+            JobRecord before = recordOf(entry);
+            return new Change(before, decide.apply(before.hasBegun() ? before : before.withDecidedUntil(beginning())));
+        };
         return context.call(session -> CompletableFuture.completedFuture(last)
-                .thenComposeAsync(
-                        entry -> attempt(session, entry, Optional.of(guard), serialExecutor, decide), serialExecutor));
+                        .thenComposeAsync(entry -> commit(session, guard, entry, onEntry.apply(entry)), serialExecutor))
+                .exceptionallyCompose(Failures.ifOutdated(() -> context.update(
+                        key,
+                        serialExecutor,
+                        entry -> onEntry.apply(entry).toUpdate().guardedBy(guard))))
+                .thenApply(this::report);
     }
 
-    /** Changes a record that has begun, outside of a turn. The flow decides. */
+    private CompletableFuture<Change> commit(Session session, Guard guard, Optional<Entry> entry, Change change) {
+        if (change.isEmpty()) {
+            return CompletableFuture.completedFuture(change);
+        }
+        Bytes value = change.decision().record().format();
+        Commit.Builder commit = Commit.builder().guard(guard);
+        entry.ifPresentOrElse(found -> commit.update(found, value), () -> commit.create(key, value));
+        return session.commit(commit.build()).thenApply(committed -> change);
+    }
+
+    /** Changes a record that has begun, without a guard. The job's serial executor decides. */
     CompletableFuture<Decision> amend(UnaryOperator<JobRecord> change) {
-        return context.call(session -> readAndAttempt(
-                session,
-                Optional.empty(),
-                serialExecutor,
-                record -> Decision.of(record.hasBegun() ? change.apply(record) : record)));
+        return update(serialExecutor, record -> record.hasBegun() ? change.apply(record) : record);
     }
 
-    /**
-     * Changes the record on behalf of a user, whose thread may wait for that: nothing depends on the callback executor.
-     */
-    CompletableFuture<Decision> change(Function<JobRecord, JobRecord> change) {
-        return context.call(session ->
-                readAndAttempt(session, Optional.empty(), Runnable::run, record -> Decision.of(change.apply(record))));
+    /** Changes the record for a user, whose thread may wait for that. Nothing depends on the callback executor. */
+    CompletableFuture<Decision> change(UnaryOperator<JobRecord> change) {
+        return update(Runnable::run, change);
     }
 
-    private CompletableFuture<Decision> readAndAttempt(
-            Session session, Optional<Guard> guard, Executor executor, Function<JobRecord, Decision> decide) {
-        return session.get(key, Read.SYNCED)
-                .thenComposeAsync(entry -> attempt(session, entry, guard, executor, decide), executor);
+    private CompletableFuture<Decision> update(Executor executor, UnaryOperator<JobRecord> change) {
+        CompletableFuture<Change> update = context.update(key, executor, entry -> {
+            JobRecord before = recordOf(entry);
+            return new Change(before, Decision.of(change.apply(before))).toUpdate();
+        });
+        CompletableFuture<Decision> result = update.thenApply(this::report);
+        // A user who has stopped waiting stops further attempts.
+        var unused = result.whenComplete((decision, failure) -> update.cancel(false));
+        return result;
     }
 
-    private CompletableFuture<Decision> attempt(
-            Session session,
-            Optional<Entry> entry,
-            Optional<Guard> guard,
-            Executor executor,
-            Function<JobRecord, Decision> decide) {
-        Optional<JobRecord> record = entry.flatMap(JobRecord::of);
-        JobRecord current = record.orElseGet(JobRecord::notBegun);
-        if (guard.isPresent() && !current.hasBegun()) {
-            current = current.withDecidedUntil(beginning());
-        }
-        Decision decision = decide.apply(current);
-        if (record.orElseGet(JobRecord::notBegun).equals(decision.record())) {
-            return CompletableFuture.completedFuture(decision);
-        }
-        Commit.Builder commit = Commit.builder();
-        guard.ifPresent(commit::guard);
-        if (entry.isPresent()) {
-            commit.update(entry.get(), decision.record().format());
-        } else {
-            commit.create(key, decision.record().format());
-        }
-        return session.commit(commit.build())
-                .thenApply(committed -> {
-                    report(
-                            record.map(JobRecord::runs).orElse(List.of()),
-                            decision.record().runs());
-                    return decision;
-                })
-                .exceptionallyCompose(Failures.ifOutdated(() -> readAndAttempt(session, guard, executor, decide)));
+    private static JobRecord recordOf(Optional<Entry> entry) {
+        return entry.flatMap(JobRecord::of).orElseGet(JobRecord::notBegun);
     }
 
     /** Reports the runs that have come to an end with a change of this instance. */
-    private void report(List<Run> before, List<Run> after) {
-        for (Run run : after) {
-            if (run.outcome() == Outcome.RUNNING || before.contains(run)) {
+    private Decision report(Change change) {
+        for (Run run : change.decision().record().runs()) {
+            if (run.outcome() == Outcome.RUNNING || change.before().runs().contains(run)) {
                 continue;
             }
             context.emit(new JobEvent.Ended(QuorateListener.Event.familyOf(name), run));
@@ -188,6 +190,7 @@ final class JobEntry {
                         run.reason());
             }
         }
+        return change.decision();
     }
 
     /**

@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
  * @param requestedAt when a run was asked for, if it has not begun
  * @param pause why no run may begin, if that is so
  * @param runs the latest runs, newest first; only the first one can be in progress
- * @param cursors the progress of each schedule; first that of the instance which had the latest turn
+ * @param cursors the progress of each schedule; first that of the instance which had the latest term
  * @param resumedAt the end of the latest pause
  */
 record JobRecord(

@@ -32,14 +32,14 @@ public record JobSnapshot(long revision, Optional<Instant> nextDueAt, Optional<P
     public enum Outcome {
         /** It is in progress. */
         RUNNING,
-        /** The body has returned. */
+        /** The task has returned. */
         SUCCEEDED,
-        /** The body has thrown an exception. */
+        /** The task has thrown an exception. */
         FAILED,
-        /** The body was told to stop, and gave up. */
+        /** The task was asked to stop, and gave up. */
         STOPPED,
         /**
-         * The instance crashed, or was cut off from the backend. The body may have had all of its effects, or some, or
+         * The instance crashed, or was cut off from the backend. The task may have had all of its effects, or some, or
          * none.
          */
         LOST,
@@ -54,7 +54,7 @@ public record JobSnapshot(long revision, Optional<Instant> nextDueAt, Optional<P
      * @param lastDueAt the last due time that was skipped; otherwise the same as {@code dueAt}
      * @param outcome what became of it
      * @param instance the owner name of the client that ran it, or skipped it
-     * @param token the fencing token of the run; 0 for due times that an instance skipped between its turns
+     * @param token the fencing token of the run; 0 for due times that an instance skipped between its terms
      * @param startedAt when it started, or was skipped, by the clock of that instance
      * @param took how long it took; zero if that is not known
      * @param reason why it failed, was lost or was skipped; otherwise empty

@@ -21,31 +21,31 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * One turn of an instance: it waits for a due time, claims it, runs the body, and records how that ended. Then the next
- * instance has its turn.
+ * One term of an instance: it waits for a due time, claims it, runs the task, and records how that ended. Then the next
+ * instance leads.
  *
- * <p>Confined to the flow of the job.
+ * <p>Confined to the job's serial executor.
  */
 final class JobTerm {
 
     private static final Logger log = EscapingLogger.of(JobTerm.class);
 
-    /** After this time without a run, another instance has its turn: the clock of this one may be wrong. */
-    private static final Duration LONGEST_TURN = Duration.ofMinutes(10);
+    /** After this time without a run, another instance leads: the clock of this one may be wrong. */
+    private static final Duration LONGEST_TERM = Duration.ofMinutes(10);
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
     /**
-     * How long a turn that is to stop waits for the answer to a claim. It does not give up at once: a run that was
+     * How long a term that is to stop waits for the answer to a claim. It does not give up at once: a run that was
      * claimed and not begun is recorded as lost, unless the claim is taken back.
      */
-    private static final Duration CLAIM_GRACE = Duration.ofSeconds(2);
+    private static final Duration CLAIM_TIMEOUT = Duration.ofSeconds(2);
 
     /**
-     * How long a turn waits for the entry of the job. An instance that cannot watch the entry must leave the runs to
+     * How long a term waits for the entry of the job. An instance that cannot watch the entry must leave the runs to
      * the others.
      */
-    private static final Duration ENTRY_GRACE = Duration.ofSeconds(2);
+    private static final Duration ENTRY_TIMEOUT = Duration.ofSeconds(2);
 
     private final Job job;
     private final Leadership term;
@@ -57,21 +57,22 @@ final class JobTerm {
     private final CompletableFuture<Void> end = new CompletableFuture<>();
     private long begunNanos;
 
-    /** Whether an answer of the backend or the end of the body is awaited. */
+    /** Whether an answer of the backend or the end of the task is awaited. */
     private boolean isBusy = true;
 
-    /** Whether it is the answer to a claim that is awaited, so that no body runs. */
+    /** Whether it is the answer to a claim that is awaited, so that no task runs. */
     private boolean isClaiming;
 
-    /** Whether something has changed while this turn was busy. */
+    /** Whether something has changed while this term was busy. */
     private boolean hasToLookAgain;
 
-    /** The last claim of this turn, while the backend may have it and its body has not begun. */
+    /** The last claim of this term, while the backend may have it and its task has not begun. */
     private @Nullable Decision claim;
 
-    /** The run of this turn, if it has succeeded and the backend has not confirmed that. */
+    /** The run of this term, if it has succeeded and the backend has not confirmed that. */
     private @Nullable Run succeeded;
 
+    private boolean isClosing;
     private boolean isOver;
     private boolean hasLooked;
     private boolean hasWarned;
@@ -100,6 +101,7 @@ final class JobTerm {
 
     /** Lets a task that runs finish within the close timeout. Otherwise it ends the term, and takes a claim back. */
     void close() {
+        isClosing = true;
         if (execution == null) {
             term.stepDown();
         } else {
@@ -122,14 +124,14 @@ final class JobTerm {
         }
     }
 
-    /** Returns whether this turn decides about due times. */
+    /** Returns whether this term decides about due times. */
     boolean isActive() {
         return !isOver && term.isHeld();
     }
 
     /**
-     * Runs a step in the flow of the job. If it fails, perhaps because of the user's clock, this turn ends, and the
-     * next instance has its own.
+     * Runs a step in the job's serial executor. If it fails, perhaps because of the user's clock, this term ends, and
+     * the next instance has its own.
      */
     private void step(Runnable step) {
         job.serialExecutor().execute(() -> {
@@ -146,12 +148,12 @@ final class JobTerm {
         if (isBusy) {
             hasToLookAgain = true;
             if (isClaiming && term.shouldStop()) {
-                timer.set(CLAIM_GRACE, () -> finish(null));
+                timer.set(CLAIM_TIMEOUT, () -> finish(null));
             }
         } else if (term.shouldStop()) {
             finish(null);
         } else if (!job.entry().isKnown()) {
-            timer.set(ENTRY_GRACE, () -> finish(null));
+            timer.set(ENTRY_TIMEOUT, () -> finish(null));
         } else if (yields()) {
             finish(null);
         } else {
@@ -222,7 +224,7 @@ final class JobTerm {
     }
 
     private void await(JobRecord record) {
-        if (nanos() - begunNanos > LONGEST_TURN.toNanos()) {
+        if (nanos() - begunNanos > LONGEST_TERM.toNanos()) {
             finish(null);
             return;
         }
@@ -325,7 +327,7 @@ final class JobTerm {
     // ---- the end
 
     /**
-     * Repeats what the backend could not serve. Any other failure ends the turn; if that is not because it was lost, it
+     * Repeats what the backend could not serve. Any other failure ends the term; if that is not because it was lost, it
      * is reported.
      */
     private void failed(@Nullable Throwable failure, Runnable again) {
@@ -351,6 +353,10 @@ final class JobTerm {
             job.corrections().neverBegan(runner.token(), claim.requested());
         } else if (succeeded != null) {
             job.corrections().succeeded(succeeded);
+        }
+        if (isClosing && (claim != null || succeeded != null)) {
+            // A closed job has no standby that would apply the correction later.
+            var unused = job.entry().amend(job.corrections()::applyTo);
         }
         claim = null;
         succeeded = null;

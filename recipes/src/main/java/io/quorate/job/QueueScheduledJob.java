@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -114,7 +114,7 @@ final class QueueScheduledJob extends Recipe implements ScheduledJob {
     @Override
     protected RecipeState runningState() {
         RecipeState state = election.state();
-        if (state != RecipeState.FAILED && job.health().degradation().isPresent()) {
+        if (state != RecipeState.FAILED && job.health().lastFailure().isPresent()) {
             return RecipeState.DEGRADED;
         }
         return state == RecipeState.NEW ? RecipeState.JOINING : state;
@@ -122,7 +122,7 @@ final class QueueScheduledJob extends Recipe implements ScheduledJob {
 
     @Override
     public Optional<Throwable> lastFailure() {
-        return election.lastFailure().or(() -> job.health().degradation().filter(failure -> !isClosed()));
+        return election.lastFailure().or(() -> job.health().lastFailure().filter(failure -> !isClosed()));
     }
 
     @Override
@@ -169,7 +169,7 @@ final class QueueScheduledJob extends Recipe implements ScheduledJob {
         return changeAsync(pausing(reason));
     }
 
-    private Function<JobRecord, JobRecord> pausing(String reason) {
+    private UnaryOperator<JobRecord> pausing(String reason) {
         Pause pause = new Pause(reason, job.instance(), job.now());
         return record -> record.withPause(Optional.of(pause));
     }
@@ -196,7 +196,7 @@ final class QueueScheduledJob extends Recipe implements ScheduledJob {
         return now.isAfter(record.decidedUntil()) ? next.resumed(now) : next;
     }
 
-    private void change(Function<JobRecord, JobRecord> change, String subject) throws InterruptedException {
+    private void change(UnaryOperator<JobRecord> change, String subject) throws InterruptedException {
         ensureOpen();
         job.context()
                 .awaitChange(
@@ -205,7 +205,7 @@ final class QueueScheduledJob extends Recipe implements ScheduledJob {
                         () -> job.entry().change(change));
     }
 
-    private CompletableFuture<Void> changeAsync(Function<JobRecord, JobRecord> change) {
+    private CompletableFuture<Void> changeAsync(UnaryOperator<JobRecord> change) {
         try {
             ensureOpen();
         } catch (SessionClosedException | IllegalStateException e) {

@@ -10,8 +10,9 @@ import java.util.Optional;
  * The due times of a job.
  *
  * <p>All instances of a job compute the due times by themselves, so an implementation must depend on nothing but its
- * argument. A job also asks for due times in the future, by which it recognises its schedule after a restart. A
- * schedule with other due times is a new one, and none of its due times before {@link ScheduledJob#start()} runs.
+ * argument. A job also asks for due times in the future, by which it recognises your own implementation after a
+ * restart. A schedule with other due times is a new one, and none of its due times before {@link ScheduledJob#start()}
+ * runs.
  *
  * <p><b>Daylight saving.</b> A local time that the clocks skip is due once, as much later as they were put forward:
  * 02:30 becomes 03:30. A local time that occurs twice is due the first time only. A cron expression that leaves the

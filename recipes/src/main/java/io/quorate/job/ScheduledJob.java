@@ -27,15 +27,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * A job that runs once for each due time in the whole cluster.
  *
- * <p>Start it on every instance. The instances take turns. The one whose turn it is claims the next due time in the
- * backend and runs the body. Claimed due times only increase, so no due time runs twice, even if the clocks of the
- * instances differ by minutes or are set back. A run belongs to its instance until the body ends or the session
- * expires; there is no time limit.
+ * <p>Start it on every instance. The instances take turns. The one that leads claims the next due time in the backend
+ * and runs the task. Claimed due times only increase, so no due time runs twice, even if the clocks of the instances
+ * differ by minutes or are set back. A run belongs to its instance until the task ends or the session expires; there is
+ * no time limit.
  *
  * <p>A due time that passes during a run is skipped. {@link #view()} shows the latest runs and what was skipped.
  *
- * <p>An instance is {@link RecipeState#DEGRADED} while it leaves the runs to others because its task has failed, and
- * while a task that ignored the request to stop still runs.
+ * <p>An instance whose task has failed leaves most runs to the others while they succeed there. It is
+ * {@link RecipeState#DEGRADED} from a failure of its task until one of its runs succeeds, and while a task that ignored
+ * the request to stop still runs.
  *
  * <p>Safe for use by many threads.
  */
@@ -109,8 +110,8 @@ public interface ScheduledJob extends RecipeHandle {
     CompletableFuture<JobSnapshot> viewAsync();
 
     /**
-     * Asks for one run as soon as possible, on the instance whose turn it is; during a run, after its end. A second
-     * request before that run begins has no effect. A paused job runs as well.
+     * Asks for one run as soon as possible, on the instance that leads; during a run, after its end. A second request
+     * before that run begins has no effect. A paused job runs as well.
      *
      * @throws OutcomeUnknownException if the backend did not confirm the request in time
      * @throws InterruptedException if the thread is interrupted while it waits; the run may take place
@@ -160,7 +161,7 @@ public interface ScheduledJob extends RecipeHandle {
      * Takes no further part. Idempotent.
      *
      * <p>A run in progress may finish within the {@linkplain Builder#closeTimeout close timeout}. It is then asked to
-     * stop, and gets at most one more second. No other instance starts a run before the body has ended, or that time
+     * stop, and gets at most one more second. No other instance starts a run before the task has ended, or that time
      * has passed. The future completes once another instance can run the job; it never fails.
      */
     @Override
@@ -231,8 +232,9 @@ public interface ScheduledJob extends RecipeHandle {
         }
 
         /**
-         * Sets how late a run may start with {@link MissedRuns#SKIP}, and by how much the clocks of the instances may
-         * differ without a skipped due time; 0 to 1,000 days, 5 minutes by default.
+         * Sets how late a run may start with {@link MissedRuns#SKIP}, by how much the clocks of the instances may
+         * differ without a skipped due time, and how late a restarted instance still catches up beside instances with
+         * another schedule; 0 to 1,000 days, 5 minutes by default.
          */
         public Builder tolerance(Duration tolerance) {
             if (requireNonNull(tolerance, "tolerance").isNegative() || tolerance.compareTo(MAX_TOLERANCE) > 0) {

@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param entry the entry; empty if there is none
  * @param decidedUntil until when due times were decided, by the last record that this instance has seen; it outlives
  *     the entry
- * @param advances how often the watch has reported without delay that a turn claimed a run or moved its cursor
+ * @param advances how often the watch has reported without delay that a term claimed a run or moved its cursor
  */
 record SeenEntry(Optional<Entry> entry, Optional<Instant> decidedUntil, long advances) {
 

@@ -10,8 +10,8 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 
 /**
- * The work of an instance between its turns: it corrects the record of its own runs, and adds the due times that only
- * its schedule has. If all instances have the same schedule, it sends nothing. Confined to the flow of the job.
+ * The work of an instance between its terms: it corrects the record of its own runs, and adds the due times that only
+ * its schedule has. If all instances have the same schedule, it sends nothing. Confined to the job's serial executor.
  */
 final class Standby {
 
@@ -23,16 +23,16 @@ final class Standby {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
     private final Job job;
-    private final BooleanSupplier hasTurn;
+    private final BooleanSupplier isLeading;
     private final Timer timer;
     private long advances;
     private boolean isBusy;
     private boolean isFailing;
     private boolean isClosed;
 
-    Standby(Job job, BooleanSupplier hasTurn) {
+    Standby(Job job, BooleanSupplier isLeading) {
         this.job = job;
-        this.hasTurn = hasTurn;
+        this.isLeading = isLeading;
         this.timer = new Timer(job.context(), job.serialExecutor());
     }
 
@@ -45,7 +45,7 @@ final class Standby {
         }
     }
 
-    /** Called when the entry has changed, a turn has ended, or a due time may have come. */
+    /** Called when the entry has changed, a term has ended, or a due time may have come. */
     void look() {
         Optional<JobRecord> record = job.entry().seen().record().filter(JobRecord::hasBegun);
         if (record.isEmpty() || isClosed) {
@@ -54,7 +54,7 @@ final class Standby {
         try {
             Instant now = job.now();
             noteAdvances(now);
-            if (!isBusy && !hasTurn.getAsBoolean()) {
+            if (!isBusy && !isLeading.getAsBoolean()) {
                 look(record.get(), now);
             }
             isFailing = false;
@@ -85,7 +85,7 @@ final class Standby {
     private JobRecord amended(JobRecord record) {
         JobRecord corrected = job.corrections().applyTo(record);
         // An instance that has closed the job must not add due times of a schedule that is no longer deployed.
-        return isClosed || hasTurn.getAsBoolean()
+        return isClosed || isLeading.getAsBoolean()
                 ? corrected
                 : job.dueTimes().offer(corrected, new Runner(job.instance(), 0), job.now());
     }

@@ -17,7 +17,7 @@ final class Sweep {
     private final Runner runner;
     private final Instant now;
     private final Optional<Cursor> own;
-    private final boolean hadLatestTurn;
+    private final boolean hadLatestTerm;
     private final Instant since;
     private JobRecord record;
     private Instant beginning;
@@ -31,25 +31,16 @@ final class Sweep {
         this.own = schedule.cursorIn(record);
         own.ifPresent(cursor -> schedule.saw(cursor, now));
         this.since = schedule.since(now);
-        if (record.cursors().isEmpty()) {
-            this.hadLatestTurn = fitsNextDueTime(record, schedule);
-            this.position = hadLatestTurn || record.decidedUntil().isAfter(since) ? record.decidedUntil() : since;
-        } else {
-            this.hadLatestTurn = own.equals(Optional.of(record.cursors().get(0)));
-            this.position = own.map(Cursor::decidedUntil).orElse(since);
-        }
-        this.beginning = own.map(Cursor::beginning).orElse(hadLatestTurn ? Instant.MIN : position);
+        boolean isNewJob = record.cursors().isEmpty();
+        this.hadLatestTerm = isNewJob || own.equals(Optional.of(record.cursors().get(0)));
+        this.position =
+                isNewJob ? record.decidedUntil() : own.map(Cursor::decidedUntil).orElse(since);
+        this.beginning = own.map(Cursor::beginning).orElse(hadLatestTerm ? Instant.MIN : position);
     }
 
-    /** Recognises the schedule of a record without cursors, which is new or comes from an earlier release. */
-    private static boolean fitsNextDueTime(JobRecord record, DeployedSchedule schedule) {
-        Optional<Instant> next = record.nextDueAt().filter(record.decidedUntil()::isBefore);
-        return next.isEmpty() || next.equals(schedule.after(record.decidedUntil()));
-    }
-
-    /** Returns whether the instance of the latest turn had this schedule. */
-    boolean hadLatestTurn() {
-        return hadLatestTurn;
+    /** Returns whether the instance of the latest term had this schedule. */
+    boolean hadLatestTerm() {
+        return hadLatestTerm;
     }
 
     /** Returns the first undecided due time, if it has passed. */
@@ -62,8 +53,8 @@ final class Sweep {
         return schedule.latest(position, now, 1).stream().findFirst();
     }
 
-    /** Skips the due times that must not run, whatever the options say. */
-    void skipUnserved() {
+    /** Skips the due times that must not run, whatever the policy for missed runs says. */
+    void skipUnserved(Duration tolerance) {
         if (since.isBefore(beginning)) {
             // This instance started first, but a later one created the cursor.
             Instant resumeAt = position;
@@ -72,8 +63,9 @@ final class Sweep {
             position = resumeAt;
             beginning = since;
         }
-        if (!hadLatestTurn) {
-            // The job ran with another schedule before this instance started, as before a rollback.
+        if (!hadLatestTerm
+                && oldestPassed().filter(since.minus(tolerance)::isAfter).isPresent()) {
+            // The job ran with other schedules for longer than a restart takes, as before a rollback.
             decide(since, 0, "no instance had this schedule");
         }
         record.resumedAt().ifPresent(end -> decide(end, 0, "the job was paused"));
@@ -127,11 +119,11 @@ final class Sweep {
                 new Run(first, last, Outcome.SKIPPED, runner.instance(), runner.token(), now, Duration.ZERO, reason));
     }
 
-    /** Returns the record for the instance that has the turn: its cursor is the first. */
-    JobRecord finishInTurn() {
+    /** Returns the record for the instance that leads: its cursor is the first. */
+    JobRecord finishLeading() {
         List<Cursor> others = new ArrayList<>(record.cursors());
         own.ifPresent(others::remove);
-        if (!hadLatestTurn && !others.isEmpty()) {
+        if (!hadLatestTerm && !others.isEmpty()) {
             Cursor former = others.get(0);
             Optional<Instant> missed =
                     former.next().filter(due -> due.isBefore(schedule.started(now)) && !record.accountsFor(due));
@@ -143,7 +135,7 @@ final class Sweep {
         return withCursorAt(0, others);
     }
 
-    /** Returns the record for an instance that waits for its turn. */
+    /** Returns the record for an instance that waits to lead. */
     JobRecord finishWaiting() {
         if (own.filter(cursor -> cursor.decidedUntil().equals(position)
                         && cursor.beginning().equals(beginning))

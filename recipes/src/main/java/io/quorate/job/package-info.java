@@ -1,19 +1,17 @@
 /**
  * Scheduled jobs: each due time has one run in the whole cluster, whatever the clocks of its instances say.
  *
- * <p>Every instance starts a {@link io.quorate.job.ScheduledJob} of the same name. They take turns: the instance whose
- * turn it is claims the next due time and runs the body. A {@link io.quorate.job.JobRun} is a
- * {@link io.quorate.leader.Leadership} with a due time.
+ * <p>Every instance starts a {@link io.quorate.job.ScheduledJob} of the same name. The instances lead one after
+ * another: the leader claims the next due time and runs the task. A {@link io.quorate.job.JobRun} is a
+ * {@link io.quorate.lease.Lease} with a fencing token.
  *
  * <h2>Implementation</h2>
  *
- * <p>Scheduled jobs, made of turns in a queue and one entry that says which due times have been claimed.
- *
- * <p>{@link io.quorate.job.QueueScheduledJob} connects the parts. A {@code JobTurn} is one turn of an instance, the
- * {@code JobEntry} reads and changes the entry, a {@code JobRecord} is its value, and {@code DueTimes} decides what
- * becomes of each due time. The record has a {@code Cursor} for each {@code DeployedSchedule}, which a {@code Sweep}
- * moves forward. Between its turns, the {@code Standby} of an instance adds the due times that only its schedule has,
- * and writes its {@code Corrections}.
+ * <p>A job is an election, and one entry that says which due times have been claimed. {@code QueueScheduledJob}
+ * connects the parts. A {@code JobTerm} is the task of the election: it claims one due time in the {@code JobEntry}, as
+ * {@code DueTimes} decides, and an {@code Execution} runs the user's task. The entry only moves forward. Between its
+ * terms, the {@code Standby} of an instance adds the due times that only its schedule has, and applies the
+ * {@code Corrections} to its own runs.
  */
 @NullMarked
 package io.quorate.job;

@@ -235,11 +235,11 @@ final class Candidacy {
             return attempt == null ? "the backend did not answer" : attempt.whyNotYet();
         }
 
-        void observe(LeadershipObservation told) {
+        void observe(LeadershipObservation target) {
             Ticker clock = ticker;
             observed = true;
             if (clock != null) {
-                told.queued(clock, begunNanos);
+                target.queued(clock, begunNanos);
             }
         }
 

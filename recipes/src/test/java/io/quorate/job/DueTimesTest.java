@@ -67,7 +67,7 @@ final class DueTimesTest {
         });
     }
 
-    /** A body that kills its process must not kill one instance after another. */
+    /** A task that kills its process must not kill one instance after another. */
     @Test
     void runIsRepeatedThreeTimesAfterCrashes() {
         JobRecord record = JobRecord.beginningAt(NOON);
@@ -121,7 +121,7 @@ final class DueTimesTest {
     }
 
     /**
-     * A run whose body has not begun goes back to the others, unless an operator has deleted the entry with the claim.
+     * A run whose task has not begun goes back to the others, unless an operator has deleted the entry with the claim.
      */
     @Test
     void claimIsTakenBackOnlyWhereItIs() {

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Counts the frames of a run of a scheduled job, on the instance that runs it and on one that waits for its turn. */
+/** Counts the frames of a run of a scheduled job, on the instance that runs it and on one that waits to lead. */
 class JobRoundTripsTest {
 
     private final ManualClock clock = new ManualClock(Instant.parse("2026-01-01T00:00:00Z"));
@@ -36,13 +36,13 @@ class JobRoundTripsTest {
                 Quorate nextClient = openQuorate(proxyOfNext.connectString());
                 ScheduledJob job = job(client)) {
             job.start();
-            awaitTurn(job, 0);
+            awaitTerm(job, 0);
             await().until(() -> job.view().nextDueAt().isPresent());
             // The first run creates what later ones find.
             clock.advance(Duration.ofMinutes(1));
             Run first = take();
             first.end.complete(null);
-            awaitTurn(job, first.token);
+            awaitTerm(job, first.token);
             ScheduledJob next = job(nextClient);
             next.start();
             awaitWaiting(next);
@@ -54,13 +54,13 @@ class JobRoundTripsTest {
             Recording ending = proxy.startCounting();
             Recording waiting = proxyOfNext.startCounting();
             run.end.complete(null);
-            awaitTurn(next, run.token);
+            awaitTerm(next, run.token);
             awaitWaiting(job);
             Counts ended = ending.stop();
             Counts waited = waiting.stop();
 
             System.out.printf(
-                    "requests of a scheduled job until the body starts %d, after it %d, of an instance that waits %d%n",
+                    "requests of a scheduled job until the task starts %d, after it %d, of an instance that waits %d%n",
                     claimed.requests(), ended.requests(), waited.requests());
             // The claim, and the reading of what it has changed, which may leave before the reply to the claim has
             // arrived.
@@ -90,7 +90,7 @@ class JobRoundTripsTest {
         return requireNonNull(runs.poll(20, TimeUnit.SECONDS), "a run");
     }
 
-    private static void awaitTurn(ScheduledJob job, long after) {
+    private static void awaitTerm(ScheduledJob job, long after) {
         await().until(() ->
                 job.leadership().filter(term -> term.token() > after).isPresent());
     }

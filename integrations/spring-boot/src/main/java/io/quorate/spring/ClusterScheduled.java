@@ -10,7 +10,7 @@ import java.lang.annotation.Target;
  * Runs a method of a bean once for each due time in the whole cluster. Use it instead of Spring's {@code @Scheduled},
  * which runs a method on each instance.
  *
- * <p>The method has no parameter, or a {@link io.quorate.job.JobRun}. It is the body of a
+ * <p>The method has no parameter, or a {@link io.quorate.job.JobRun}. It is the task of a
  * {@link io.quorate.job.ScheduledJob} with default options. If you need others, declare a {@code ScheduledJob} as a
  * bean. When the context closes, a run in progress may finish within 10 seconds before it is interrupted.
  */

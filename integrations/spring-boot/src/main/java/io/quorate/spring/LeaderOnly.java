@@ -14,6 +14,9 @@ import java.lang.annotation.Target;
  * the method is interrupted. At shutdown, a running method first gets {@code quorate.leader-only-grace} to finish, 5
  * seconds by default. Another instance leads once the method has ended, at the latest 5 seconds after the interrupt.
  *
+ * <p>If a method ignores the interrupt for 5 seconds, this instance competes again, and may run further calls beside
+ * it.
+ *
  * <p>If every method of a leadership has thrown three times in a row, this instance lets the next one lead.
  *
  * <p>If a bean is a {@link io.quorate.leader.LeaderLatch} or {@link io.quorate.leader.LeaderElection} with the same

@@ -2,10 +2,13 @@ package io.quorate.spring;
 
 import io.quorate.leader.Leadership;
 import java.lang.reflect.Method;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -16,22 +19,32 @@ final class LeaderOnlyWork {
     /** The number of successive failures of each method after which this instance lets another one lead. */
     static final int FAILURES_BEFORE_HAND_OVER = 3;
 
-    /**
-     * A term of this instance.
-     *
-     * @param mayStepDown false if the leadership belongs to a bean of the application, which decides about its terms
-     */
-    private record Term(Leadership leadership, boolean mayStepDown, CompletableFuture<Void> ended) {}
+    /** A term of this instance. */
+    private static final class Term {
+
+        final Leadership leadership;
+
+        /** False if the leadership belongs to a bean of the application, which decides about its terms. */
+        final boolean mayStepDown;
+
+        /** The threads that run a method in this term; twice if one method calls another. */
+        final List<Thread> running = new ArrayList<>();
+
+        final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+        Term(Leadership leadership, boolean mayStepDown) {
+            this.leadership = leadership;
+            this.mayStepDown = mayStepDown;
+        }
+    }
 
     private final ReentrantLock lock = new ReentrantLock();
 
-    /** The threads that run such a method; twice if one method calls another. */
-    private final List<Thread> running = new ArrayList<>();
+    /** The terms that have not ended, oldest first. An old one stays as long as one of its methods hangs. */
+    private final Deque<Term> terms = new ArrayDeque<>();
 
     /** The successive failures of each method in this term. */
     private final Map<Method, Integer> failures = new HashMap<>();
-
-    private @Nullable Term term;
 
     /** Completes when no method runs any more; null unless the application shuts down. */
     private @Nullable CompletableFuture<Void> drained;
@@ -45,26 +58,26 @@ final class LeaderOnlyWork {
      * more.
      */
     CompletableFuture<Void> lead(Leadership leadership) {
-        return begin(new Term(leadership, true, new CompletableFuture<>()));
+        return begin(new Term(leadership, true));
     }
 
     /** Allows the methods to run during a term of a bean. */
     void follow(Leadership leadership) {
-        var unused = begin(new Term(leadership, false, new CompletableFuture<>()));
+        var unused = begin(new Term(leadership, false));
     }
 
     private CompletableFuture<Void> begin(Term begun) {
         locked(() -> {
-            term = begun;
+            terms.add(begun);
             failures.replaceAll((method, count) -> 0);
         });
-        begun.leadership().onStop(this::interruptAll);
-        return begun.ended();
+        begun.leadership.onStop(() -> interruptAll(begun));
+        return begun.ended;
     }
 
-    private void interruptAll() {
+    private void interruptAll(Term term) {
         locked(() -> {
-            running.forEach(Thread::interrupt);
+            term.running.forEach(Thread::interrupt);
             endIfIdle();
         });
     }
@@ -87,11 +100,12 @@ final class LeaderOnlyWork {
     boolean enter() {
         lock.lock();
         try {
-            boolean isNested = running.contains(Thread.currentThread());
-            if (term == null || term.leadership().shouldStop() || (drained != null && !isNested)) {
+            // A nested call belongs to the term of the outer one.
+            Term term = termOfThisThread().orElse(drained == null ? terms.peekLast() : null);
+            if (term == null || term.leadership.shouldStop()) {
                 return false;
             }
-            running.add(Thread.currentThread());
+            term.running.add(Thread.currentThread());
             return true;
         } finally {
             lock.unlock();
@@ -100,32 +114,38 @@ final class LeaderOnlyWork {
 
     void leave(Method method, boolean failed) {
         locked(() -> {
-            running.remove(Thread.currentThread());
+            Term term = termOfThisThread().orElseThrow();
+            term.running.remove(Thread.currentThread());
             failures.compute(
                     method,
                     (same, count) -> failed ? Math.min(FAILURES_BEFORE_HAND_OVER, count == null ? 1 : count + 1) : 0);
-            stepDownIfAllFail();
+            stepDownIfAllFail(term);
             endIfIdle();
         });
     }
 
     /** A hand-over interrupts and skips calls, so one failing method does not end the term of methods that work. */
-    private void stepDownIfAllFail() {
+    private void stepDownIfAllFail(Term term) {
         boolean allFail = failures.values().stream().allMatch(count -> count >= FAILURES_BEFORE_HAND_OVER);
-        if (allFail && running.isEmpty() && term != null && term.mayStepDown()) {
-            term.leadership().stepDown();
+        if (allFail && term.running.isEmpty() && term.mayStepDown) {
+            term.leadership.stepDown();
         }
     }
 
+    private Optional<Term> termOfThisThread() {
+        return terms.stream()
+                .filter(term -> term.running.contains(Thread.currentThread()))
+                .findFirst();
+    }
+
     private void endIfIdle() {
-        if (!running.isEmpty()) {
-            return;
+        for (Term term : List.copyOf(terms)) {
+            if (term.running.isEmpty() && term.leadership.shouldStop()) {
+                terms.remove(term);
+                term.ended.complete(null);
+            }
         }
-        if (term != null && term.leadership().shouldStop()) {
-            term.ended().complete(null);
-            term = null;
-        }
-        if (drained != null) {
+        if (drained != null && terms.stream().allMatch(term -> term.running.isEmpty())) {
             drained.complete(null);
         }
     }

@@ -131,11 +131,32 @@ final class LeaderOnlyTest {
         assertThat(runsCalls()).isFalse();
         next.close();
         assertThat(next.view().all())
-                .as("it competes only after the method has ended")
+                .as("it waits for the method before it competes again")
                 .extracting(Contender::owner)
                 .isSubsetOf("other");
         slow.mayEnd.countDown();
         eventually().until(this::runsCalls);
+    }
+
+    @Test
+    void methodThatHangsDoesNotKeepTheOthersFromRunning() throws InterruptedException {
+        start("1h");
+        next.closeAsync().join();
+        eventually().until(() -> next.view().all().size() == 1);
+        AtomicBoolean nestedCallRan = new AtomicBoolean(true);
+        CompletableFuture<?> hanging = inBackground(() -> work.bill(() -> {
+            slow.run();
+            nestedCallRan.set(runsCalls());
+        }));
+        slow.begun.await();
+
+        other.admin().evict(leader()).join();
+        eventually().until(() -> slow.interrupted);
+        eventually().until(this::runsCalls);
+
+        slow.mayEnd.countDown();
+        hanging.join();
+        assertThat(nestedCallRan).as("a call in the term that was lost").isFalse();
     }
 
     @Test

@@ -34,8 +34,8 @@ final class LeaderDeploymentTest extends RecipeContract {
 
     private static final String NAME = "billing";
 
-    /** A body that ignores its stop signal, and ends when the test completes its future. */
-    private static final class HangingBody implements AsyncLeaseTask<Leadership> {
+    /** A task that ignores its stop signal, and ends when the test completes its future. */
+    private static final class HangingTask implements AsyncLeaseTask<Leadership> {
         final List<Leadership> terms = new ArrayList<>();
         CompletableFuture<@Nullable Void> end = new CompletableFuture<>();
 
@@ -59,36 +59,36 @@ final class LeaderDeploymentTest extends RecipeContract {
     }
 
     @Test
-    void bodyThatHangsAfterAStepDownLosesItsTermAfterTheGrace() {
-        HangingBody body = new HangingBody();
-        LeaderElection hanging = leader(open("a"), body);
+    void taskThatHangsAfterAStepDownLosesItsTerm() {
+        HangingTask task = new HangingTask();
+        LeaderElection hanging = leader(open("a"), task);
         LeaderLatch next = waiter(open("b"));
 
-        body.terms.get(0).stepDown();
+        task.terms.get(0).stepDown();
 
         pass(9);
         assertThat(next.hasLeadership()).isFalse();
         pass(2);
         assertThat(next.hasLeadership()).isTrue();
-        assertThat(body.terms.get(0).isHeld()).isFalse();
+        assertThat(task.terms.get(0).isHeld()).isFalse();
         assertThat(hanging.state()).isEqualTo(RecipeState.DEGRADED);
     }
 
     @Test
     void soleElectionAbandonsATaskThatHangsAfterALoss() {
-        HangingBody body = new HangingBody();
+        HangingTask task = new HangingTask();
         Quorate client = open("a");
-        LeaderElection election = leader(client, body);
-        CompletableFuture<?> hanging = body.end;
+        LeaderElection election = leader(client, task);
+        CompletableFuture<?> hanging = task.end;
 
         model.expire(session(client));
-        eventually(body.terms.get(0)::shouldStop, "the task has to stop");
+        eventually(task.terms.get(0)::shouldStop, "the task has to stop");
         pass(9);
-        assertThat(body.terms).as("no second task within the close timeout").hasSize(1);
+        assertThat(task.terms).as("no second task within the close timeout").hasSize(1);
         pass(3);
 
-        assertThat(body.terms).hasSize(2);
-        assertThat(body.terms.get(1).term()).isGreaterThan(body.terms.get(0).term());
+        assertThat(task.terms).hasSize(2);
+        assertThat(task.terms.get(1).term()).isGreaterThan(task.terms.get(0).term());
         assertThat(election.state()).isEqualTo(RecipeState.DEGRADED);
         assertThat(election.lastFailure().orElseThrow()).hasMessageContaining("ignored the request to stop");
 
@@ -96,21 +96,21 @@ final class LeaderDeploymentTest extends RecipeContract {
         pass(60);
         assertThat(election.state()).isEqualTo(RecipeState.ACTIVE);
         assertThat(election.lastFailure()).isEmpty();
-        assertThat(body.terms).hasSize(2);
+        assertThat(task.terms).hasSize(2);
     }
 
-    /** The election stops its body before the term ends. If the connection returns in that time, the term survives. */
+    /** The election stops its task before the term ends. If the connection returns in that time, the term survives. */
     @Test
-    void bodyThatHangsAfterAShortOutageLosesItsTerm() {
-        HangingBody body = new HangingBody();
+    void taskThatHangsAfterAShortOutageLosesItsTerm() {
+        HangingTask task = new HangingTask();
         Quorate client = open("a", Duration.ofSeconds(30));
-        leader(client, body);
+        leader(client, task);
         LeaderLatch next = waiter(open("b"));
-        Leadership term = body.terms.get(0);
+        Leadership term = task.terms.get(0);
         Session session = session(client);
 
         model.cut(session);
-        eventually(term::shouldStop, "the body has to stop");
+        eventually(term::shouldStop, "the task has to stop");
         model.restore(session);
         pass(5);
         assertThat(term.isHeld()).isTrue();
@@ -120,9 +120,9 @@ final class LeaderDeploymentTest extends RecipeContract {
     }
 
     @Test
-    void evictedLeaderWhoseBodyHangsIsReplacedAtOnce() {
-        HangingBody body = new HangingBody();
-        LeaderElection hanging = leader(open("a"), body);
+    void evictedLeaderWhoseTaskHangsIsReplacedAtOnce() {
+        HangingTask task = new HangingTask();
+        LeaderElection hanging = leader(open("a"), task);
         Quorate other = open("b");
         LeaderLatch next = waiter(other);
 
@@ -132,14 +132,14 @@ final class LeaderDeploymentTest extends RecipeContract {
         assertThat(next.hasLeadership()).isTrue();
         assertThat(hanging.hasLeadership()).isFalse();
         assertThat(await(next.viewAsync()).all()).extracting(Contender::owner).containsExactly("b");
-        body.end.complete(null);
+        task.end.complete(null);
         eventually(() -> hanging.isWaiting(), "it takes part again");
     }
 
     @Test
-    void bodyThatFailsForLongRunsSoonAfterItWorksAgain() {
+    void taskThatFailsForLongRunsSoonAfterItWorksAgain() {
         AtomicInteger failures = new AtomicInteger();
-        HangingBody working = new HangingBody();
+        HangingTask working = new HangingTask();
         boolean[] down = {true};
         LeaderElection election = LeaderElection.builder(NAME)
                 .asyncTask(term -> down[0]
@@ -160,7 +160,7 @@ final class LeaderDeploymentTest extends RecipeContract {
     @Test
     void restartedCandidateLeadsWhenItsOldSessionEnds() {
         Quorate killed = open("a");
-        HangingBody dead = new HangingBody();
+        HangingTask dead = new HangingTask();
         leader(killed, dead);
         Session old = session(killed);
         model.hang(old);
@@ -198,7 +198,7 @@ final class LeaderDeploymentTest extends RecipeContract {
     }
 
     @Test
-    void termThatEndsBeforeItsBodyBeginsIsNotTheOnlyOne() {
+    void termThatEndsBeforeItsTaskBeginsIsNotTheOnlyOne() {
         List<Runnable> workers = new ArrayList<>();
         EventLoop eventLoop = model.time().newEventLoop("callbacks");
         RecipeContext client = TestContext.on(model.backend(), model.options("a"), eventLoop, workers::add);
@@ -211,7 +211,7 @@ final class LeaderDeploymentTest extends RecipeContract {
         eventually(once::hasLeadership, "it leads");
 
         model.expire(await(client.session()));
-        eventually(() -> !once.hasLeadership(), "the term is lost before a thread runs the body");
+        eventually(() -> !once.hasLeadership(), "the term is lost before a thread runs the task");
         for (int i = 0; i < 10; i++) {
             pass(1);
             if (!workers.isEmpty()) {
@@ -225,8 +225,8 @@ final class LeaderDeploymentTest extends RecipeContract {
         assertThat(state).isEqualTo(RecipeState.CLOSED);
     }
 
-    private LeaderElection leader(Quorate client, AsyncLeaseTask<Leadership> body) {
-        LeaderElection election = LeaderElection.builder(NAME).asyncTask(body).build(client);
+    private LeaderElection leader(Quorate client, AsyncLeaseTask<Leadership> task) {
+        LeaderElection election = LeaderElection.builder(NAME).asyncTask(task).build(client);
         election.start();
         eventually(election::hasLeadership, "it leads");
         pass(1);

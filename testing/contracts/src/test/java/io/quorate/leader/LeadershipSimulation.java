@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * queue, candidates are closed and stand again. The seed decides what happens when.
  *
  * <p>The invariants are checked after every event: at most one candidate holds the leadership at any true instant, the
- * holder has its entry, terms rise, at most one body works under a proven term, and every listener is told of whole
+ * holder has its entry, terms rise, at most one task works under a proven term, and every listener learns of whole
  * terms. A leader whose entry or live session an operator ended is left out until it hears of that: no library can keep
  * what an operator gives away. In the end all faults are over, and then somebody must lead again, everybody must be in
  * the queue once, and closing them must leave nothing.
@@ -47,12 +47,12 @@ final class LeadershipSimulation {
     private @Nullable Leadership last;
     private int terms;
 
-    /** One client with a candidate: a latch, or an election with a body. */
+    /** One client with a candidate: a latch, or an election with a task. */
     private final class Participating {
         private final Quorate client;
         private @Nullable LeaderLatch latch;
         private @Nullable LeaderElection election;
-        private @Nullable WorkingBody body;
+        private @Nullable WorkingTask task;
 
         Participating(Quorate client) {
             this.client = client;
@@ -70,14 +70,14 @@ final class LeadershipSimulation {
                 made.start();
                 latch = made;
             } else {
-                WorkingBody working = new WorkingBody();
+                WorkingTask working = new WorkingTask();
                 LeaderElection made = LeaderElection.builder(NAME)
                         .asyncTask(working)
                         .suspensionPolicy(policy)
                         .closeTimeout(Duration.ofSeconds(2))
                         .build(client);
                 recorder.follow(made);
-                body = working;
+                task = working;
                 election = made;
                 made.start();
             }
@@ -105,14 +105,15 @@ final class LeadershipSimulation {
     }
 
     /**
-     * A body that works for a while, mostly stops when it is told to, takes some time for that, and fails now and then.
+     * A task that works for a while, mostly stops when it is asked to, takes some time for that, and fails now and
+     * then.
      */
-    private final class WorkingBody implements AsyncLeaseTask<Leadership> {
+    private final class WorkingTask implements AsyncLeaseTask<Leadership> {
         private @Nullable Leadership working;
 
         @Override
         public CompletableFuture<?> run(Leadership leadership) {
-            assertThat(working).as("the body of the term before has ended").isNull();
+            assertThat(working).as("the task of the term before has ended").isNull();
             working = leadership;
             CompletableFuture<@Nullable Void> end = new CompletableFuture<>();
             Subscription own = world.after(simulation.randomTime(30_000), () -> {
@@ -136,7 +137,7 @@ final class LeadershipSimulation {
 
         private void fail(CompletableFuture<@Nullable Void> end) {
             working = null;
-            end.completeExceptionally(new IllegalStateException("a body fails"));
+            end.completeExceptionally(new IllegalStateException("a task fails"));
         }
     }
 
@@ -190,8 +191,8 @@ final class LeadershipSimulation {
         List<Leadership> held = new ArrayList<>();
         for (Participating one : all) {
             one.leadership().filter(this::hasEntry).ifPresent(held::add);
-            WorkingBody body = one.body;
-            Leadership working = body == null ? null : body.working;
+            WorkingTask task = one.task;
+            Leadership working = task == null ? null : task.working;
             if (working != null && working.isHeld() && !held.contains(working) && hasEntry(working)) {
                 held.add(working);
             }

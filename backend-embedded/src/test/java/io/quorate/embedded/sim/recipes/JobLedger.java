@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Collects what became of the due times of a job, from the bodies that began and from all values of its entry. */
+/** Collects what became of the due times of a job, from the tasks that began and from all values of its entry. */
 final class JobLedger {
 
     private record Range(Instant first, Instant last) {}
@@ -20,7 +20,7 @@ final class JobLedger {
     private final Set<Instant> requests = new HashSet<>();
     private final List<Range> skipped = new ArrayList<>();
 
-    /** Notes that a body began. */
+    /** Notes that a task began. */
     void begun(Instant dueAt, long token) {
         begunOrLost.add(dueAt);
         begunTokens.add(token);
@@ -46,8 +46,8 @@ final class JobLedger {
         return requests.contains(dueAt.truncatedTo(ChronoUnit.MILLIS));
     }
 
-    /** Returns the tokens of the runs that a value of the entry shows as lost, although no body began. */
-    List<Long> lostWithoutBody(String value) {
+    /** Returns the tokens of the runs that a value of the entry shows as lost, although no task began. */
+    List<Long> lostWithoutTask(String value) {
         return values(value, "run").stream()
                 .map(run -> run.split("\t", -1))
                 .filter(parts -> parts[2].equals("LOST"))

@@ -27,11 +27,11 @@ import org.jspecify.annotations.Nullable;
  * runs, and are paused. In some runs, an operator deletes tickets and the entry of the job instead. Then the clocks are
  * equal, because only the entry corrects them.
  *
- * <p>Each release may have another schedule and other options. Bodies fail or hang.
+ * <p>Each release may have another schedule and other options. Tasks fail or hang.
  *
- * <p>N11: at any real time, at most one body works under a proven term. No due time runs twice, unless lost runs are
+ * <p>N11: at any real time, at most one task works under a proven term. No due time runs twice, unless lost runs are
  * repeated, and then with a larger token. The claimed due times in the entry increase. No due time runs that lies
- * before the deployment of its schedule. An instance takes back a claim whose body it never began. After the faults,
+ * before the deployment of its schedule. An instance takes back a claim whose task it never began. After the faults,
  * the job runs again, and each due time of the running instances has a run or a recorded reason.
  */
 final class JobWorkload implements Workload {
@@ -95,8 +95,8 @@ final class JobWorkload implements Workload {
         private final RecipeClient client;
         private final Interval schedule;
 
-        /** The tokens of the turns of the present job. */
-        private final Set<Long> turns = new HashSet<>();
+        /** The tokens of the terms of the present job. */
+        private final Set<Long> terms = new HashSet<>();
 
         private Instant startedAt = Instant.MAX;
         private long skewMillis;
@@ -135,9 +135,9 @@ final class JobWorkload implements Workload {
                     .build(client.quorate());
             deployed.putIfAbsent(schedule, trueTime());
             startedAt = now();
-            turns.clear();
+            terms.clear();
             job = started;
-            // A job that was closed has given up a body that did not end in time.
+            // A job that was closed has given up a task that did not end in time.
             working = null;
             started.start();
             client.later(1_000, this::change);
@@ -155,7 +155,7 @@ final class JobWorkload implements Workload {
                 case 0 -> {
                     client.trace(() -> "closes its job and starts another");
                     job = null;
-                    // Its body may still work. The next run gets another one.
+                    // Its task may still work. The next run gets another one.
                     done = current.closeAsync().whenComplete((closed, failure) -> {
                         if (!client.isClosing()) {
                             start();
@@ -178,7 +178,7 @@ final class JobWorkload implements Workload {
             client.trace(() -> "runs for " + run.dueAt() + " under token " + run.token());
             // A job abandons a task that hangs, but only after its term, and it says so.
             if (working != null && (working.isHeld() || (job != null && job.state() == RecipeState.ACTIVE))) {
-                engine.violated("OneBody", client.name() + " begins " + run.dueAt() + " before the end of another run");
+                engine.violated("OneTask", client.name() + " begins " + run.dueAt() + " before the end of another run");
             }
             working = run;
             checkBegun(this, run);
@@ -203,7 +203,7 @@ final class JobWorkload implements Workload {
             if (done) {
                 end.complete(null);
             } else {
-                end.completeExceptionally(new IllegalStateException("a body fails"));
+                end.completeExceptionally(new IllegalStateException("a task fails"));
             }
         }
     }
@@ -244,8 +244,8 @@ final class JobWorkload implements Workload {
         if (entry == null || repeatsLostRuns || hasOperator) {
             return;
         }
-        for (long token : ledger.lostWithoutBody(requireNonNull(entry.value()).utf8())) {
-            if (instance.turns.contains(token)) {
+        for (long token : ledger.lostWithoutTask(requireNonNull(entry.value()).utf8())) {
+            if (instance.terms.contains(token)) {
                 engine.violated(
                         "LostOnlyIfBegun",
                         instance.client.name() + " never began the run of token " + token + ", which is lost");
@@ -280,7 +280,7 @@ final class JobWorkload implements Workload {
         List<JobRun> working = new ArrayList<>();
         for (Instance instance : instances) {
             if (instance.job != null) {
-                instance.job.leadership().ifPresent(term -> instance.turns.add(term.token()));
+                instance.job.leadership().ifPresent(term -> instance.terms.add(term.token()));
             }
             if (instance.client.isAlive() && instance.working != null) {
                 working.add(instance.working);

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.Key;
 import io.quorate.Subscription;
 import io.quorate.embedded.sim.SimulatedEngine;
+import io.quorate.leader.Candidate;
 import io.quorate.leader.LeaderElection;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.leader.Leadership;
@@ -20,19 +21,19 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Candidates for one leadership that step down and return: latches, and elections with bodies. An operator may remove
+ * Candidates for one leadership that step down and return: latches, and elections with tasks. An operator may remove
  * entries.
  *
- * <p>N9: at any real time, at most one candidate leads, or works in a body under a proven term. A leader has its entry,
+ * <p>N9: at any real time, at most one candidate leads, or works in a task under a proven term. A leader has its entry,
  * unless the operator has removed it, and got the leadership in its turn. Terms increase, and each listener receives
- * complete terms one after another. A body that ignores its stop signal loses its term after the grace.
+ * complete terms one after another. A task that ignores its stop signal loses its term after the close timeout.
  */
 final class LeaderWorkload implements Workload {
 
     private static final String NAME = "billing";
 
     private final SimulatedEngine engine;
-    private final List<Candidate> candidates = new ArrayList<>();
+    private final List<Instance> candidates = new ArrayList<>();
     private final QueueTruth truth;
     private final boolean hasOperator;
     private long highestTerm;
@@ -44,15 +45,15 @@ final class LeaderWorkload implements Workload {
         this.hasOperator = engine.random().chance(0.25);
     }
 
-    /** The candidate of one client: a latch, or an election with a body. */
-    private final class Candidate {
+    /** The candidate of one client: a latch, or an election with a task. */
+    private final class Instance {
         private final RecipeClient client;
         private final List<TermRecorder> recorders = new ArrayList<>();
         private @Nullable LeaderLatch latch;
         private @Nullable LeaderElection election;
-        private @Nullable Body body;
+        private @Nullable Task task;
 
-        Candidate(RecipeClient client) {
+        Instance(RecipeClient client) {
             this.client = client;
         }
 
@@ -72,17 +73,17 @@ final class LeaderWorkload implements Workload {
                 latch = made;
                 made.start();
             } else {
-                int graceMillis = client.release() % 2 == 0 && client.random().chance(0.5) ? 300 : 50;
-                Body working = new Body(client, graceMillis);
+                int timeoutMillis = client.release() % 2 == 0 && client.random().chance(0.5) ? 300 : 50;
+                Task working = new Task(client, timeoutMillis);
                 LeaderElection made = LeaderElection.builder(NAME)
                         .asyncTask(working::lead)
                         .suspensionPolicy(policy)
-                        .closeTimeout(Duration.ofMillis(graceMillis))
+                        .closeTimeout(Duration.ofMillis(timeoutMillis))
                         .retryDelay(shortest, longest)
                         .build(client.quorate());
                 recorder.follow(made);
                 working.owner = made;
-                body = working;
+                task = working;
                 election = made;
                 made.start();
             }
@@ -101,7 +102,7 @@ final class LeaderWorkload implements Workload {
             CompletableFuture<?> closed = ofLatch != null
                     ? ofLatch.closeAsync()
                     : ofElection != null ? ofElection.closeAsync() : CompletableFuture.completedFuture(null);
-            // Its body may still work. The next candidate gets another one.
+            // Its task may still work. The next candidate gets another one.
             closed.whenComplete((done, failure) -> {
                 if (!client.isClosing()) {
                     stand();
@@ -112,36 +113,36 @@ final class LeaderWorkload implements Workload {
         /** Returns the leadership that the candidate reports. */
         @Nullable
         Leadership believed() {
-            io.quorate.leader.Candidate standing = latch != null ? latch : election;
+            Candidate standing = latch != null ? latch : election;
             return standing == null ? null : standing.leadership().orElse(null);
         }
     }
 
-    /** A body that works for some time, and usually stops on request. */
-    private final class Body {
+    /** A task that works for some time, and usually stops on request. */
+    private final class Task {
         private final RecipeClient client;
-        private final int graceMillis;
+        private final int timeoutMillis;
         private @Nullable LeaderElection owner;
         private @Nullable Leadership working;
 
-        Body(RecipeClient client, int graceMillis) {
+        Task(RecipeClient client, int timeoutMillis) {
             this.client = client;
-            this.graceMillis = graceMillis;
+            this.timeoutMillis = timeoutMillis;
         }
 
         CompletableFuture<?> lead(Leadership leadership) {
             // An election abandons a task that hangs, but only after its term, and it says so.
             if (working != null && (working.isHeld() || requireNonNull(owner).state() == RecipeState.ACTIVE)) {
-                engine.violated("OneBody", client.name() + " begins " + leadership + " before the end of " + working);
+                engine.violated("OneTask", client.name() + " begins " + leadership + " before the end of " + working);
             }
             if (client.userCode() == RecipeClient.UserCode.FAILS) {
-                throw new IllegalStateException("a body fails at once");
+                throw new IllegalStateException("a task fails at once");
             }
             client.trace(() -> "works under term " + leadership.term());
             working = leadership;
             CompletableFuture<@Nullable Void> end = new CompletableFuture<>();
-            // A step takes 25 ms on average, so the steps take more than twice the grace, plus 250 ms.
-            var unusedCheck = leadership.onStop(() -> expectEnd(leadership, graceMillis / 10 + 10));
+            // A step takes 25 ms on average, so the steps take more than twice the close timeout, plus 250 ms.
+            var unusedCheck = leadership.onStop(() -> expectEnd(leadership, timeoutMillis / 10 + 10));
             if (client.random().chance(0.2)) {
                 client.later(50, leadership::stepDown);
                 client.later(1_500, () -> end(leadership, end));
@@ -164,7 +165,8 @@ final class LeaderWorkload implements Workload {
             if (steps > 0) {
                 client.later(50, () -> expectEnd(leadership, steps - 1));
             } else if (leadership.isHeld()) {
-                engine.violated("StoppedBodyHandsOver", client.name() + " keeps " + leadership + " beyond the grace");
+                engine.violated(
+                        "StoppedTaskHandsOver", client.name() + " keeps " + leadership + " beyond the close timeout");
             }
         }
 
@@ -176,7 +178,7 @@ final class LeaderWorkload implements Workload {
             if (!end.isDone()) {
                 working = working == leadership ? null : working;
                 if (client.random().chance(0.2)) {
-                    end.completeExceptionally(new IllegalStateException("a body fails"));
+                    end.completeExceptionally(new IllegalStateException("a task fails"));
                 } else {
                     end.complete(null);
                 }
@@ -186,7 +188,7 @@ final class LeaderWorkload implements Workload {
 
     @Override
     public void join(RecipeClient client) {
-        Candidate candidate = new Candidate(client);
+        Instance candidate = new Instance(client);
         candidates.add(candidate);
         client.soon(candidate::stand);
         if (hasOperator) {
@@ -197,15 +199,15 @@ final class LeaderWorkload implements Workload {
     @Override
     public void check() {
         Set<Leadership> believed = new LinkedHashSet<>();
-        for (Candidate candidate : candidates) {
+        for (Instance candidate : candidates) {
             if (candidate.client.isAlive()) {
                 Leadership leads = candidate.believed();
                 if (leads != null) {
                     believed.add(leads);
                 }
-                Body body = candidate.body;
-                if (body != null && body.working != null) {
-                    believed.add(body.working);
+                Task task = candidate.task;
+                if (task != null && task.working != null) {
+                    believed.add(task.working);
                 }
             }
         }
@@ -240,7 +242,7 @@ final class LeaderWorkload implements Workload {
     @Override
     public boolean hasProgressed() {
         boolean somebodyLeads = false;
-        for (Candidate candidate : candidates) {
+        for (Instance candidate : candidates) {
             Leadership leads = candidate.client.isAlive() ? candidate.believed() : null;
             if (leads != null && leads.isHeld()) {
                 if (truth.isTakenAway(leads.token())) {
@@ -259,7 +261,7 @@ final class LeaderWorkload implements Workload {
 
     @Override
     public void checkEnd() {
-        for (Candidate candidate : candidates) {
+        for (Instance candidate : candidates) {
             for (TermRecorder recorder : candidate.recorders) {
                 if (candidate.client.isAlive()
                         && (!recorder.violations().isEmpty()

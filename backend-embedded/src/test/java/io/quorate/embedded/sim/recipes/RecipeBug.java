@@ -128,27 +128,24 @@ enum RecipeBug {
     // ---- leading
 
     /** A latch competes only once. */
-    NO_REQUEUE_AFTER_A_TERM(Source.LATCH, "if (!closing) { candidacy.enter(); }", ""),
+    NO_REQUEUE_AFTER_A_TERM(Source.LATCH, "else { candidacy.enter(); }", ""),
     /** A closed latch stays in the queue. */
-    CLOSE_DOES_NOT_LEAVE(Source.LATCH, "candidacy.leave(); CompletableFuture", "CompletableFuture"),
+    CLOSE_DOES_NOT_LEAVE(Source.LATCH, "candidacy.leave();", ""),
     /** A listener learns the end of a term only if it was lost. */
-    STEPPING_DOWN_IS_NOT_TOLD(
-            Source.LATCH, "tellEnded(term, cause);", "if (cause != LossCause.RELEASED) { tellEnded(term, cause); }"),
+    STEPPING_DOWN_IS_NOT_REPORTED(
+            Source.LATCH, "endTerm(term, cause);", "if (cause != LossCause.RELEASED) { endTerm(term, cause); }"),
     /** The end of a term is not reported. */
     END_IS_NOT_TOLD(Source.OWNERSHIP, "onEnd.accept(cause);", ""),
-    /** The leadership continues after the end of its body. */
-    BODY_THAT_ENDED_KEEPS_LEADING(
-            Source.ELECTION,
-            "run.term.release(); finishIfOver(run); } private void finishIfOver",
-            "finishIfOver(run); } private void finishIfOver"),
-    /** The next term begins while the last body still works. */
-    NEXT_TERM_DOES_NOT_WAIT_FOR_THE_BODY(
-            Source.ELECTION, "if (!run.lost || !run.ended || current != run) {", "if (!run.lost || current != run) {"),
-    /** A body that ignores its stop signal keeps its term. */
-    HANGING_BODY_KEEPS_ITS_TERM(Source.ELECTION, "if (!run.ended && run.term.isHeld()) {", "if (false) {"),
+    /** The leadership continues after the end of its task. */
+    TASK_THAT_ENDED_KEEPS_LEADING(Source.ELECTION, "var unused = run.term.release();", ""),
+    /** The next term begins while the last task still works. */
+    NEXT_TERM_DOES_NOT_WAIT_FOR_THE_TASK(
+            Source.ELECTION, "if (!run.isTermOver || !run.isTaskOver) {", "if (!run.isTermOver || current != run) {"),
+    /** A task that ignores its stop signal keeps its term. */
+    HANGING_TASK_KEEPS_ITS_TERM(Source.ELECTION, "if (!run.isTaskOver) {", "if (isLeaving && !run.isTaskOver) {"),
     /** An election competes only once. */
     ELECTION_DOES_NOT_STAND_AGAIN(
-            Source.ELECTION, "candidacy.enterAfter(pauseAfter(failure));", "pauseAfter(failure);"),
+            Source.ELECTION, "candidacy.enterAfter(failure == null ? firstDelay : pauses.next());", ""),
 
     // ---- groups
 
@@ -220,10 +217,7 @@ enum RecipeBug {
     // ---- scheduled jobs
 
     /** An instance with an old view of a job overwrites what others have claimed since. */
-    CLAIM_OVERWRITES_A_LATER_ONE(
-            Source.JOB_ENTRY,
-            "commit.update(entry.get(), decision.record().format());",
-            "commit.update(key, decision.record().format());"),
+    CLAIM_OVERWRITES_A_LATER_ONE(Source.JOB_ENTRY, "commit.update(found, value)", "commit.update(key, value)"),
     /** Completed due times are not stored. */
     CLAIMED_DUE_TIME_IS_FORGOTTEN(Source.SWEEP, "record = record.withDecidedUntil(position);", ""),
     /** A clock that was set back determines the next due times. */
@@ -231,15 +225,15 @@ enum RecipeBug {
             Source.JOB,
             "return now.isAfter(record.decidedUntil()) ? next.resumed(now) : next;",
             "return next.resumed(now);"),
-    /** A lost run is repeated although the options forbid it. */
+    /** A lost run is repeated although the settings forbid it. */
     LOST_RUN_IS_ALWAYS_REPEATED(
-            Source.DUE_TIMES, "options.repeatLostRuns() && losses <= MAX_REPETITIONS", "losses <= MAX_REPETITIONS"),
-    /** The next instance begins while the body still works. */
-    TURN_ENDS_BEFORE_THE_BODY(Source.JOB_TURN, "body = created;", "body = created; end.ended(null);"),
-    /** A claim that arrives after the end of its turn counts as a lost run. */
+            Source.DUE_TIMES, "settings.repeatLostRuns() && losses <= MAX_REPETITIONS", "losses <= MAX_REPETITIONS"),
+    /** The next instance begins while the task still works. */
+    TERM_ENDS_BEFORE_THE_TASK(Source.JOB_TERM, "execution = started;", "execution = started; end.complete(null);"),
+    /** A claim that arrives after the end of its term counts as a lost run. */
     RUN_THAT_NEVER_BEGAN_IS_LOST(
-            Source.JOB_TURN, "job.corrections().neverBegan(runner.token(), claim.requested());", ""),
-    /** Only the schedule of the instance with the turn counts. */
+            Source.JOB_TERM, "job.corrections().neverBegan(runner.token(), claim.requested());", ""),
+    /** Only the schedule of the instance that leads counts. */
     SCHEDULE_OF_A_WAITING_INSTANCE_IS_IGNORED(
             Source.DUE_TIMES, "JobRecord next = sweep.finishWaiting();", "JobRecord next = record;"),
     /** A new schedule continues at the last due time of the former one. */
@@ -391,7 +385,7 @@ enum RecipeBug {
         static final String ELECTION = "recipes/leader/QueueLeaderElection.java";
         static final String JOB = "recipes/job/QueueScheduledJob.java";
         static final String JOB_ENTRY = "recipes/job/JobEntry.java";
-        static final String JOB_TURN = "recipes/job/JobTurn.java";
+        static final String JOB_TERM = "recipes/job/JobTerm.java";
         static final String SWEEP = "recipes/job/Sweep.java";
         static final String DUE_TIMES = "recipes/job/DueTimes.java";
         static final String CONFIG = "recipes/config/LiveConfig.java";

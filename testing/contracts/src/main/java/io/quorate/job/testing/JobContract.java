@@ -31,11 +31,11 @@ public abstract class JobContract extends RecipeContract {
     static final Schedule EACH_MINUTE = Schedule.every(Duration.ofMinutes(1));
     static final Schedule EACH_HOUR = Schedule.every(Duration.ofHours(1));
 
-    /** A close grace that leaves a body the full second to react to its stop signal. */
-    static final Duration BRIEFLY = Duration.ofSeconds(1);
+    /** A close timeout that leaves a task the full second to react to its stop signal. */
+    static final Duration SHORT_TIMEOUT = Duration.ofSeconds(1);
 
     /** Longer than any test takes. */
-    static final Duration PATIENTLY = Duration.ofMinutes(5);
+    static final Duration LONG_TIMEOUT = Duration.ofMinutes(5);
 
     final ManualClock clock = new ManualClock(NOON);
     final RunLog log = new RunLog();
@@ -49,7 +49,7 @@ public abstract class JobContract extends RecipeContract {
     /** A job on one instance, and its clock. */
     record Instance(ScheduledJob job, ManualClock clock) {
 
-        /** Returns whether it has its turn, and nothing to do. */
+        /** Returns whether it leads, and nothing to do. */
         boolean isIdle(JobSnapshot state) {
             return job.leadership().isPresent()
                     && state.revision() > 0
@@ -62,33 +62,33 @@ public abstract class JobContract extends RecipeContract {
         return NOON.plus(Duration.ofMinutes(minute));
     }
 
-    ScheduledJob start(String owner, Schedule schedule, AsyncLeaseTask<JobRun> body) {
-        return start(owner, schedule, body, options -> options);
+    ScheduledJob start(String owner, Schedule schedule, AsyncLeaseTask<JobRun> task) {
+        return start(owner, schedule, task, options -> options);
     }
 
     ScheduledJob start(
-            String owner, Schedule schedule, AsyncLeaseTask<JobRun> body, UnaryOperator<ScheduledJob.Builder> change) {
-        return start(open(owner), schedule, body, change);
+            String owner, Schedule schedule, AsyncLeaseTask<JobRun> task, UnaryOperator<ScheduledJob.Builder> change) {
+        return start(open(owner), schedule, task, change);
     }
 
     ScheduledJob start(
             Quorate client,
             Schedule schedule,
-            AsyncLeaseTask<JobRun> body,
+            AsyncLeaseTask<JobRun> task,
             UnaryOperator<ScheduledJob.Builder> change) {
         return start(
                 client,
                 clock,
                 change.apply(
-                        ScheduledJob.builder(NAME, schedule).asyncTask(body).clock(clock)));
+                        ScheduledJob.builder(NAME, schedule).asyncTask(task).clock(clock)));
     }
 
     /** Starts an instance with a clock of its own. */
-    ScheduledJob start(String owner, Schedule schedule, AsyncLeaseTask<JobRun> body, ManualClock own) {
+    ScheduledJob start(String owner, Schedule schedule, AsyncLeaseTask<JobRun> task, ManualClock own) {
         return start(
                 open(owner),
                 own,
-                ScheduledJob.builder(NAME, schedule).asyncTask(body).clock(own));
+                ScheduledJob.builder(NAME, schedule).asyncTask(task).clock(own));
     }
 
     private ScheduledJob start(Quorate client, ManualClock own, ScheduledJob.Builder builder) {
@@ -125,7 +125,7 @@ public abstract class JobContract extends RecipeContract {
                 .handle((done, failure) -> true));
     }
 
-    /** Waits until the instance whose turn it is has nothing to do. */
+    /** Waits until the instance that leads has nothing to do. */
     void eventuallyIdle() {
         eventually(
                 () -> {

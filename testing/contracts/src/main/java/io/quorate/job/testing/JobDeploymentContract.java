@@ -231,7 +231,7 @@ public abstract class JobDeploymentContract extends JobContract {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void runFinishesWithinTheCloseGrace(boolean closesClient) {
+    void runFinishesWithinTheCloseTimeout(boolean closesClient) {
         Quorate client = open("a");
         ScheduledJob job = start(client, EACH_MINUTE, log.obedient("a"), options -> options);
         advanceToRun(minute(1));

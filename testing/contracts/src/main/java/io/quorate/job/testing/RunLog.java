@@ -21,7 +21,7 @@ final class RunLog {
         volatile boolean stopped;
         volatile boolean heldWhenStopped;
 
-        /** How many runs had begun when this one was told to stop. */
+        /** How many runs had begun when this one was asked to stop. */
         volatile int begunWhenStopped;
 
         Entry(String instance, JobRun run) {
@@ -32,7 +32,7 @@ final class RunLog {
 
     private final List<Entry> entries = new CopyOnWriteArrayList<>();
 
-    /** Returns a body whose runs end at once. */
+    /** Returns a task whose runs end at once. */
     AsyncLeaseTask<JobRun> brief(String instance) {
         return run -> {
             entries.add(new Entry(instance, run));
@@ -40,7 +40,7 @@ final class RunLog {
         };
     }
 
-    /** Returns a body whose runs last until the test ends them, whatever they are told. */
+    /** Returns a task whose runs last until the test ends them, even after the request to stop. */
     AsyncLeaseTask<JobRun> lasting(String instance) {
         return run -> {
             Entry entry = new Entry(instance, run);
@@ -54,7 +54,7 @@ final class RunLog {
         };
     }
 
-    /** Returns a body whose runs last until they are told to stop, and then give up. */
+    /** Returns a task whose runs last until they are asked to stop, and then give up. */
     AsyncLeaseTask<JobRun> obedient(String instance) {
         AsyncLeaseTask<JobRun> lasting = lasting(instance);
         return run -> {
@@ -64,7 +64,7 @@ final class RunLog {
         };
     }
 
-    /** Returns a body whose runs block a thread until it is interrupted. */
+    /** Returns a task whose runs block a thread until it is interrupted. */
     LeaseTask<JobRun> blocking(String instance) {
         return run -> {
             entries.add(new Entry(instance, run));

@@ -254,7 +254,7 @@ public abstract class ScheduledJobContract extends JobContract {
         setClocks(minute(2));
         eventually(() -> log.size() == 2, "the next due time runs");
 
-        eventually(() -> cutOff.stopped, "it was told to stop");
+        eventually(() -> cutOff.stopped, "it was asked to stop");
         if (fixture().virtualTime().isPresent()) {
             assertThat(cutOff.begunWhenStopped).isOne();
         }
@@ -335,7 +335,7 @@ public abstract class ScheduledJobContract extends JobContract {
 
         fixture().deleteRaw(log.last().run.guard().key());
 
-        eventually(() -> log.last().stopped, "the body is told to stop");
+        eventually(() -> log.last().stopped, "the task is asked to stop");
         eventually(() -> runs(Outcome.LOST).size() == 1, "the loss is recorded");
         advanceToRun(minute(2));
     }
@@ -344,7 +344,7 @@ public abstract class ScheduledJobContract extends JobContract {
 
     @Test
     void slowShutdownDoesNotOverlapRuns() {
-        ScheduledJob closing = start("a", EACH_MINUTE, log.lasting("a"), options -> options.closeTimeout(PATIENTLY));
+        ScheduledJob closing = start("a", EACH_MINUTE, log.lasting("a"), options -> options.closeTimeout(LONG_TIMEOUT));
         eventuallyIdle();
         ScheduledJob job = start("b", EACH_MINUTE, log.brief("b"));
         advanceToRun(minute(1));
@@ -366,7 +366,7 @@ public abstract class ScheduledJobContract extends JobContract {
     }
 
     @Test
-    void runThatDoesNotEndIsGivenUpAfterTheGrace() {
+    void runThatDoesNotEndIsAbandonedAfterTheTimeout() {
         ScheduledJob closing =
                 start("a", EACH_MINUTE, log.lasting("a"), options -> options.closeTimeout(Duration.ofMillis(200)));
         eventuallyIdle();
@@ -381,22 +381,22 @@ public abstract class ScheduledJobContract extends JobContract {
         advanceToRun(minute(2));
     }
 
-    /** The closed instance has its turn and waits for the next due time, so there is nothing to wait for. */
+    /** The closed instance leads and waits for the next due time, so there is nothing to wait for. */
     @Test
-    void idleInstanceThatIsClosedLetsTheNextOneHaveItsTurnAtOnce() {
-        ScheduledJob closing = start("a", EACH_HOUR, log.brief("a"), options -> options.closeTimeout(PATIENTLY));
+    void idleInstanceThatIsClosedHandsOverAtOnce() {
+        ScheduledJob closing = start("a", EACH_HOUR, log.brief("a"), options -> options.closeTimeout(LONG_TIMEOUT));
         eventuallyIdle();
         ScheduledJob next = start("b", EACH_HOUR, log.brief("b"));
 
         await(closing.closeAsync());
 
         assertThat(closing).matches(Closings::isClosedCleanly);
-        eventually(() -> next.leadership().isPresent(), "the next instance has its turn");
+        eventually(() -> next.leadership().isPresent(), "the next instance leads");
     }
 
-    /** No body runs, so there is nothing to wait for but an answer that may never come. */
+    /** No task runs, so there is nothing to wait for but an answer that may never come. */
     @Test
-    void closeDoesNotWaitForTheGraceWhileAClaimIsUnanswered() {
+    void closeDoesNotWaitLongForAnUnansweredClaim() {
         fixture().require(Fault.STOP_SERVICE);
         AtomicReference<Instant> lastReading = new AtomicReference<>();
         // A long session: the leadership is still held when the next due time is claimed.
@@ -407,7 +407,7 @@ public abstract class ScheduledJobContract extends JobContract {
                     lastReading.set(now);
                     return now;
                 })
-                .closeTimeout(PATIENTLY)
+                .closeTimeout(LONG_TIMEOUT)
                 .build(open("a", Duration.ofMinutes(1)));
         start(job, clock);
         eventuallyIdle();
@@ -430,7 +430,7 @@ public abstract class ScheduledJobContract extends JobContract {
                 "a",
                 EACH_MINUTE,
                 log.obedient("a"),
-                options -> options.repeatLostRuns(true).closeTimeout(BRIEFLY));
+                options -> options.repeatLostRuns(true).closeTimeout(SHORT_TIMEOUT));
         eventuallyIdle();
         start("b", EACH_MINUTE, log.brief("b"), options -> options.repeatLostRuns(true));
         advanceToRun(minute(1));
@@ -443,12 +443,13 @@ public abstract class ScheduledJobContract extends JobContract {
         eventually(() -> runs(Outcome.STOPPED).size() == 1, "the first attempt is recorded");
     }
 
-    /** The body gives up within the call that tells it to stop, so that this call has not ended yet. */
+    /** The task gives up within the call that tells it to stop, so that this call has not ended yet. */
     @Test
     void runThatGivesUpAtOnceIsNoFailure() {
         assumeRealTime();
         Quorate client = open("a", options -> options.callbackExecutor(Runnable::run));
-        ScheduledJob closing = start(client, EACH_MINUTE, log.obedient("a"), options -> options.closeTimeout(BRIEFLY));
+        ScheduledJob closing =
+                start(client, EACH_MINUTE, log.obedient("a"), options -> options.closeTimeout(SHORT_TIMEOUT));
         advanceToRun(minute(1));
 
         await(closing.closeAsync());
@@ -457,12 +458,12 @@ public abstract class ScheduledJobContract extends JobContract {
     }
 
     @Test
-    void closeInterruptsABlockingBodyAfterTheGrace() {
+    void closeInterruptsABlockingTaskAfterTheTimeout() {
         assumeRealTime();
         ScheduledJob job = ScheduledJob.builder(NAME, EACH_MINUTE)
                 .task(log.blocking("a"))
                 .clock(clock)
-                .closeTimeout(BRIEFLY)
+                .closeTimeout(SHORT_TIMEOUT)
                 .build(open("a"));
         start(job, clock);
         advanceToRun(minute(1));
@@ -474,7 +475,7 @@ public abstract class ScheduledJobContract extends JobContract {
     }
 
     @Test
-    void bodyMayCloseItsOwnJob() {
+    void taskMayCloseItsOwnJob() {
         assumeRealTime();
         List<ScheduledJob> own = new ArrayList<>();
         ScheduledJob job = ScheduledJob.builder(NAME, EACH_MINUTE)
@@ -495,10 +496,10 @@ public abstract class ScheduledJobContract extends JobContract {
         start("a", EACH_MINUTE, log.lasting("a"));
         advanceToRun(minute(1));
 
-        log.last().end.completeExceptionally(new IllegalStateException("a body fails"));
+        log.last().end.completeExceptionally(new IllegalStateException("a task fails"));
 
         eventually(() -> runs(Outcome.FAILED).size() == 1, "the failure is recorded");
-        assertThat(runs(Outcome.FAILED).get(0).reason()).contains("a body fails");
+        assertThat(runs(Outcome.FAILED).get(0).reason()).contains("a task fails");
         advanceToRun(minute(2));
         log.last().end.complete(null);
     }
@@ -561,7 +562,7 @@ public abstract class ScheduledJobContract extends JobContract {
 
     /** The clock of the instance that asks is behind, and the job has no entry yet. */
     @Test
-    void requestBeforeTheFirstTurnBringsNoFormerDueTimesBack() {
+    void requestBeforeTheFirstTermBringsNoFormerDueTimesBack() {
         ScheduledJob job = ScheduledJob.builder(NAME, EACH_MINUTE)
                 .asyncTask(log.brief("b"))
                 .clock(new ManualClock(NOON.minus(Duration.ofHours(1))))

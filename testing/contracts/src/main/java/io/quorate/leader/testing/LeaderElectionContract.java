@@ -33,13 +33,13 @@ import org.junit.jupiter.api.Test;
 /**
  * Contract of leader elections, for every backend.
  *
- * <p>A backend's test module extends this class and supplies a fixture. Tests with bodies that block are skipped on a
+ * <p>A backend's test module extends this class and supplies a fixture. Tests with tasks that block are skipped on a
  * backend in virtual time, where nobody could let time pass meanwhile.
  */
 public abstract class LeaderElectionContract extends LeadershipContract {
 
     /** Longer than any test takes. */
-    private static final Duration PATIENTLY = Duration.ofMinutes(5);
+    private static final Duration LONG_TIMEOUT = Duration.ofMinutes(5);
 
     private final List<TermRecorder> recorders = new ArrayList<>();
     private final List<String> log = new CopyOnWriteArrayList<>();
@@ -51,15 +51,15 @@ public abstract class LeaderElectionContract extends LeadershipContract {
     }
 
     @Test
-    void bodyRunsWhileItsCandidateLeads() {
-        ManualBody body = new ManualBody(log, true);
-        LeaderElection election = LeaderElection.builder(NAME).asyncTask(body).build(open("a"));
+    void taskRunsWhileItsCandidateLeads() {
+        ManualTask task = new ManualTask(log, true);
+        LeaderElection election = LeaderElection.builder(NAME).asyncTask(task).build(open("a"));
         assertThat(election.state()).isEqualTo(RecipeState.NEW);
 
         election.start();
-        eventually(() -> body.runs().size() == 1, "the body runs");
+        eventually(() -> task.runs().size() == 1, "the task runs");
 
-        Leadership leadership = body.last().leadership;
+        Leadership leadership = task.last().leadership;
         assertThat(leadership.isHeld()).isTrue();
         assertThat(election.leadership()).contains(leadership);
         assertThat(election.hasLeadership()).isTrue();
@@ -67,23 +67,23 @@ public abstract class LeaderElectionContract extends LeadershipContract {
     }
 
     @Test
-    void bodyThatReturnsHandsOverAndItsCandidateStandsAgain() {
-        ManualBody bodyOfA = new ManualBody(log, true);
-        LeaderElection a = started("a", bodyOfA);
+    void taskThatReturnsHandsOverAndItsCandidateRejoins() {
+        ManualTask taskOfA = new ManualTask(log, true);
+        LeaderElection a = started("a", taskOfA);
         TermRecorder recorder = record(a);
-        eventually(() -> bodyOfA.runs().size() == 1, "a leads");
-        ManualBody bodyOfB = new ManualBody(log, true);
-        LeaderElection b = started("b", bodyOfB);
+        eventually(() -> taskOfA.runs().size() == 1, "a leads");
+        ManualTask taskOfB = new ManualTask(log, true);
+        LeaderElection b = started("b", taskOfB);
         eventually(() -> participants(a).size() == 2, "b has queued up");
         eventually(() -> b.isWaiting(), "b knows that it waits");
-        assertThat(bodyOfB.runs()).isEmpty();
+        assertThat(taskOfB.runs()).isEmpty();
 
-        bodyOfA.last().end.complete(null);
+        taskOfA.last().end.complete(null);
 
-        eventually(() -> bodyOfB.runs().size() == 1, "b leads");
-        assertThat(bodyOfB.last().leadership.term())
-                .isGreaterThan(bodyOfA.last().leadership.term());
-        eventually(() -> recorder.ends().size() == 1, "the end of the term is told");
+        eventually(() -> taskOfB.runs().size() == 1, "b leads");
+        assertThat(taskOfB.last().leadership.term())
+                .isGreaterThan(taskOfA.last().leadership.term());
+        eventually(() -> recorder.ends().size() == 1, "the end of the term is reported");
         assertThat(recorder.losses()).isEmpty();
         eventually(() -> participants(a).size() == 2, "a stands again");
         eventually(() -> participants(b).size() == 2, "b sees it, too");
@@ -91,21 +91,21 @@ public abstract class LeaderElectionContract extends LeadershipContract {
     }
 
     @Test
-    void leaderThatStepsDownHandsOverWhenItsBodyHasEnded() {
-        ManualBody bodyOfA = new ManualBody(log, false);
-        LeaderElection a = started("a", bodyOfA);
-        eventually(() -> bodyOfA.runs().size() == 1, "a leads");
-        ManualBody bodyOfB = new ManualBody(log, true);
-        LeaderElection b = started("b", bodyOfB);
+    void leaderThatStepsDownHandsOverWhenItsTaskHasEnded() {
+        ManualTask taskOfA = new ManualTask(log, false);
+        LeaderElection a = started("a", taskOfA);
+        eventually(() -> taskOfA.runs().size() == 1, "a leads");
+        ManualTask taskOfB = new ManualTask(log, true);
+        LeaderElection b = started("b", taskOfB);
         eventually(() -> participants(a).size() == 2, "b has queued up");
 
-        bodyOfA.last().leadership.stepDown();
-        eventually(() -> bodyOfA.last().stopped, "the body is told to stop");
+        taskOfA.last().leadership.stepDown();
+        eventually(() -> taskOfA.last().stopped, "the task is asked to stop");
 
-        assertThat(bodyOfA.last().leadership.isHeld()).isTrue();
-        assertThat(bodyOfB.runs()).isEmpty();
-        bodyOfA.last().end.complete(null);
-        eventually(() -> bodyOfB.runs().size() == 1, "b leads");
+        assertThat(taskOfA.last().leadership.isHeld()).isTrue();
+        assertThat(taskOfB.runs()).isEmpty();
+        taskOfA.last().end.complete(null);
+        eventually(() -> taskOfB.runs().size() == 1, "b leads");
         eventually(() -> participants(b).size() == 2, "a waits again");
     }
 
@@ -114,34 +114,34 @@ public abstract class LeaderElectionContract extends LeadershipContract {
         LeaderLatch latch = open("a").leaderLatch(NAME);
         latch.start();
         await(latch.awaitAsync());
-        ManualBody body = new ManualBody(log, true);
-        LeaderElection election = started("b", body);
+        ManualTask task = new ManualTask(log, true);
+        LeaderElection election = started("b", task);
         eventually(() -> participants(election).size() == 2, "both stand");
-        assertThat(body.runs()).isEmpty();
+        assertThat(task.runs()).isEmpty();
 
         latch.close();
 
-        eventually(() -> body.runs().size() == 1, "the body runs");
+        eventually(() -> task.runs().size() == 1, "the task runs");
     }
 
     @Test
-    void entryOfAClosedElectionStaysUntilItsBodyHasEnded() {
-        ManualBody body = new ManualBody(log, false);
-        LeaderElection election = started("a", body, builder -> builder.closeTimeout(PATIENTLY));
-        eventually(() -> body.runs().size() == 1, "the body runs");
+    void entryOfAClosedElectionStaysUntilItsTaskHasEnded() {
+        ManualTask task = new ManualTask(log, false);
+        LeaderElection election = started("a", task, builder -> builder.closeTimeout(LONG_TIMEOUT));
+        eventually(() -> task.runs().size() == 1, "the task runs");
         LeaderLatch next = open("b").leaderLatch(NAME);
         next.start();
         eventually(() -> participants(election).size() == 2, "b waits");
 
         CompletableFuture<Void> closed = election.closeAsync();
-        eventually(() -> body.last().stopped, "the body is told to stop");
+        eventually(() -> task.last().stopped, "the task is asked to stop");
 
-        assertThat(body.last().heldWhenStopped).isTrue();
+        assertThat(task.last().heldWhenStopped).isTrue();
         assertThat(participants(election)).hasSize(2);
         assertThat(closed).isNotDone();
         assertThat(next.hasLeadership()).isFalse();
         assertThat(election.state()).isEqualTo(RecipeState.CLOSING);
-        body.last().end.complete(null);
+        task.last().end.complete(null);
         await(closed);
         assertThat(await(next.awaitAsync()).isHeld()).isTrue();
         assertThat(election).matches(Closings::isClosedCleanly);
@@ -151,11 +151,11 @@ public abstract class LeaderElectionContract extends LeadershipContract {
     }
 
     @Test
-    void bodyThatDoesNotEndLosesItsLeadershipAfterTheGrace() {
-        ManualBody body = new ManualBody(log, false);
-        LeaderElection election = started("a", body, builder -> builder.closeTimeout(Duration.ofMillis(200)));
+    void taskThatDoesNotEndLosesItsLeadershipAfterTheTimeout() {
+        ManualTask task = new ManualTask(log, false);
+        LeaderElection election = started("a", task, builder -> builder.closeTimeout(Duration.ofMillis(200)));
         TermRecorder recorder = record(election);
-        eventually(() -> body.runs().size() == 1, "the body runs");
+        eventually(() -> task.runs().size() == 1, "the task runs");
         LeaderLatch next = open("b").leaderLatch(NAME);
         next.start();
         eventually(() -> participants(election).size() == 2, "b waits");
@@ -163,44 +163,44 @@ public abstract class LeaderElectionContract extends LeadershipContract {
         await(election.closeAsync());
 
         assertThat(await(next.awaitAsync()).isHeld()).isTrue();
-        assertThat(body.last().leadership.isHeld()).isFalse();
+        assertThat(task.last().leadership.isHeld()).isFalse();
         assertThat(election).matches(Closings::isClosedByForce);
-        eventually(() -> recorder.ends().size() == 1, "the end is told");
-        body.last().end.complete(null);
+        eventually(() -> recorder.ends().size() == 1, "the end is reported");
+        task.last().end.complete(null);
         assertThat(election).matches(Closings::isClosedByForce);
     }
 
-    /** The time that the body gets must end, even if the term ends before. */
+    /** The time that the task gets must end, even if the term ends before. */
     @Test
-    void closingEndsThoughTheTermIsOverAndTheBodyIsNot() {
-        ManualBody body = new ManualBody(log, false);
-        LeaderElection election = started("a", body, builder -> builder.closeTimeout(Duration.ofMillis(200)));
-        eventually(() -> body.runs().size() == 1, "the body runs");
+    void closingEndsThoughTheTermIsOverAndTheTaskIsNot() {
+        ManualTask task = new ManualTask(log, false);
+        LeaderElection election = started("a", task, builder -> builder.closeTimeout(Duration.ofMillis(200)));
+        eventually(() -> task.runs().size() == 1, "the task runs");
 
         CompletableFuture<Void> closed = election.closeAsync();
-        body.last().leadership.stepDown();
+        task.last().leadership.stepDown();
 
         await(closed);
         assertThat(election).matches(Closings::isClosedByForce);
     }
 
     @Test
-    void closingTheClientWaitsForTheBody() {
+    void closingTheClientWaitsForTheTask() {
         Quorate client = open("a");
-        ManualBody body = new ManualBody(log, false);
+        ManualTask task = new ManualTask(log, false);
         LeaderElection election = LeaderElection.builder(NAME)
-                .asyncTask(body)
-                .closeTimeout(PATIENTLY)
+                .asyncTask(task)
+                .closeTimeout(LONG_TIMEOUT)
                 .build(client);
         election.start();
-        eventually(() -> body.runs().size() == 1, "the body runs");
+        eventually(() -> task.runs().size() == 1, "the task runs");
 
         CompletableFuture<Void> closed = client.closeAsync();
-        eventually(() -> body.last().stopped, "the body is told to stop");
+        eventually(() -> task.last().stopped, "the task is asked to stop");
 
-        assertThat(body.last().leadership.isHeld()).isTrue();
+        assertThat(task.last().leadership.isHeld()).isTrue();
         assertThat(closed).isNotDone();
-        body.last().end.complete(null);
+        task.last().end.complete(null);
         await(closed);
         assertThat(election).matches(Closings::isClosedCleanly);
     }
@@ -210,78 +210,78 @@ public abstract class LeaderElectionContract extends LeadershipContract {
         LeaderLatch leader = open("a").leaderLatch(NAME);
         leader.start();
         await(leader.awaitAsync());
-        ManualBody body = new ManualBody(log, true);
-        LeaderElection election = started("b", body);
+        ManualTask task = new ManualTask(log, true);
+        LeaderElection election = started("b", task);
         eventually(() -> participants(election).size() == 2, "b waits");
 
         await(election.closeAsync());
 
         eventually(() -> participants(election).size() == 1, "b has left");
-        assertThat(body.runs()).isEmpty();
+        assertThat(task.runs()).isEmpty();
         assertThat(election).matches(Closings::isClosedCleanly);
     }
 
     @Test
-    void bodyIsToldToStopWhileItsTermIsStillProven() {
+    void taskIsAskedToStopWhileItsTermIsStillProven() {
         fixture().require(Fault.HANG);
         Quorate client = open("a");
-        ManualBody body = new ManualBody(log, true);
+        ManualTask task = new ManualTask(log, true);
         LeaderElection election = LeaderElection.builder(NAME)
-                .asyncTask(body)
+                .asyncTask(task)
                 .suspensionPolicy(SuspensionPolicy.UNTIL_DEADLINE)
                 .stopGrace(fixture().sessionTimeout().dividedBy(5))
                 .build(client);
         election.start();
-        eventually(() -> body.runs().size() == 1, "the body runs");
+        eventually(() -> task.runs().size() == 1, "the task runs");
         Session session = session(client);
 
         fixture().hang(session);
-        eventually(() -> body.last().stopped, "the body is told to stop");
+        eventually(() -> task.last().stopped, "the task is asked to stop");
 
         // Real time may be late, virtual time is not.
         if (fixture().virtualTime().isPresent()) {
-            assertThat(body.last().heldWhenStopped).isTrue();
+            assertThat(task.last().heldWhenStopped).isTrue();
         }
         fixture().restore(session);
-        eventually(() -> body.runs().size() == 2, "it leads again");
+        eventually(() -> task.runs().size() == 2, "it leads again");
     }
 
     @Test
-    void nextTermBeginsOnlyAfterTheBodyOfTheOneBeforeHasEnded() {
+    void nextTermBeginsOnlyAfterTheTaskOfTheOneBeforeHasEnded() {
         fixture().require(Fault.EXPIRE);
         Quorate client = open("a");
-        ManualBody body = new ManualBody(log, false);
-        LeaderElection election = LeaderElection.builder(NAME).asyncTask(body).build(client);
+        ManualTask task = new ManualTask(log, false);
+        LeaderElection election = LeaderElection.builder(NAME).asyncTask(task).build(client);
         logTerms(election);
         election.start();
-        eventually(() -> body.runs().size() == 1, "the body runs");
+        eventually(() -> task.runs().size() == 1, "the task runs");
         Session session = session(client);
 
         fixture().expire(session);
-        eventually(() -> log.contains("lost"), "the loss is told");
+        eventually(() -> log.contains("lost"), "the loss is reported");
         // A whole exchange with the backend, in which the candidate would queue up if it were to.
         LeaderLatch other = open("b").leaderLatch(NAME);
         other.start();
         await(other.awaitAsync());
         assertThat(participants(election)).hasSize(1);
         assertThat(election.state()).isEqualTo(RecipeState.JOINING);
-        log.add("body ends");
-        body.last().end.complete(null);
+        log.add("task ends");
+        task.last().end.complete(null);
         other.close();
-        eventually(() -> body.runs().size() == 2, "it leads again");
+        eventually(() -> task.runs().size() == 2, "it leads again");
 
         assertThat(log)
                 .containsExactly(
                         "elected",
-                        "body begins",
-                        "body is told to stop",
+                        "task begins",
+                        "task is asked to stop",
                         "lost",
-                        "body ends",
+                        "task ends",
                         "elected",
-                        "body begins");
-        // Otherwise closing would wait for the second body for as long as the grace allows.
+                        "task begins");
+        // Otherwise closing would wait for the second task for as long as the close timeout allows.
         CompletableFuture<Void> closed = election.closeAsync();
-        body.last().end.complete(null);
+        task.last().end.complete(null);
         await(closed);
         assertThat(election).matches(Closings::isClosedCleanly);
     }
@@ -290,33 +290,33 @@ public abstract class LeaderElectionContract extends LeadershipContract {
     void electionThatLostItsConnectionFailsFastAndLeadsAgain() {
         fixture().require(Fault.CUT);
         Quorate client = open("a");
-        ManualBody body = new ManualBody(log, true);
+        ManualTask task = new ManualTask(log, true);
         LeaderElection election = LeaderElection.builder(NAME)
-                .asyncTask(body)
+                .asyncTask(task)
                 .suspensionPolicy(SuspensionPolicy.FAIL_FAST)
                 .build(client);
         TermRecorder recorder = record(election);
         election.start();
-        eventually(() -> body.runs().size() == 1, "the body runs");
+        eventually(() -> task.runs().size() == 1, "the task runs");
         Session session = session(client);
 
         fixture().cut(session);
         eventually(() -> session.state() != SessionState.CONNECTED, "the connection is lost");
-        eventually(() -> body.last().stopped, "the body is told to stop");
-        assertThat(body.last().leadership.isHeld()).isFalse();
+        eventually(() -> task.last().stopped, "the task is asked to stop");
+        assertThat(task.last().leadership.isHeld()).isFalse();
         fixture().restore(session);
 
-        eventually(() -> body.runs().size() == 2, "it leads again");
-        eventually(() -> recorder.terms().size() == 2, "both terms are told");
+        eventually(() -> task.runs().size() == 2, "it leads again");
+        eventually(() -> recorder.terms().size() == 2, "both terms are reported");
     }
 
     @Test
     void electionContinuesAfterTheServicesLeaderDied() {
         fixture().require(Fault.KILL_LEADER);
-        ManualBody first = new ManualBody(log, true);
+        ManualTask first = new ManualTask(log, true);
         LeaderElection a = started("a", first);
-        eventually(() -> first.runs().size() == 1, "the body runs");
-        ManualBody next = new ManualBody(log, true);
+        eventually(() -> first.runs().size() == 1, "the task runs");
+        ManualTask next = new ManualTask(log, true);
         started("b", next);
         eventually(() -> participants(a).size() == 2, "b has queued up");
 
@@ -330,26 +330,26 @@ public abstract class LeaderElectionContract extends LeadershipContract {
     }
 
     @Test
-    void leaderStopsItsBodyAfterItsEntryWasDeleted() {
+    void leaderStopsItsTaskAfterItsEntryWasDeleted() {
         fixture().require(Fault.DELETE_RAW);
-        ManualBody body = new ManualBody(log, true);
-        LeaderElection election = started("a", body);
-        eventually(() -> body.runs().size() == 1, "the body runs");
+        ManualTask task = new ManualTask(log, true);
+        LeaderElection election = started("a", task);
+        eventually(() -> task.runs().size() == 1, "the task runs");
 
-        fixture().deleteRaw(body.last().leadership.guard().key());
+        fixture().deleteRaw(task.last().leadership.guard().key());
 
-        eventually(() -> body.runs().size() == 2, "it leads again");
-        assertThat(body.runs().get(0).stopped).isTrue();
+        eventually(() -> task.runs().size() == 2, "it leads again");
+        assertThat(task.runs().get(0).stopped).isTrue();
         assertThat(participants(election)).hasSize(1);
     }
 
     @Test
     void electionForOneTermEndsWithIt() {
-        ManualBody body = new ManualBody(log, true);
-        LeaderElection election = started("a", body, builder -> builder.requeue(LeaderElection.Requeue.NEVER));
-        eventually(() -> body.runs().size() == 1, "the body runs");
+        ManualTask task = new ManualTask(log, true);
+        LeaderElection election = started("a", task, builder -> builder.requeue(LeaderElection.Requeue.NEVER));
+        eventually(() -> task.runs().size() == 1, "the task runs");
 
-        body.last().end.complete(null);
+        task.last().end.complete(null);
 
         eventually(() -> Closings.isClosedCleanly(election), "it is over");
         eventually(() -> participants(election).isEmpty(), "nothing is left");
@@ -361,18 +361,18 @@ public abstract class LeaderElectionContract extends LeadershipContract {
     void electionUntilAFailureEndsWithTheFirstOne() {
         fixture().require(Fault.EXPIRE);
         Quorate client = open("a");
-        ManualBody body = new ManualBody(log, true);
+        ManualTask task = new ManualTask(log, true);
         LeaderElection election = LeaderElection.builder(NAME)
-                .asyncTask(body)
+                .asyncTask(task)
                 .requeue(LeaderElection.Requeue.UNTIL_FAILURE)
                 .build(client);
         election.start();
-        eventually(() -> body.runs().size() == 1, "the body runs");
+        eventually(() -> task.runs().size() == 1, "the task runs");
         fixture().expire(session(client));
-        eventually(() -> body.runs().size() == 2, "a loss is no failure");
-        IllegalStateException failure = new IllegalStateException("a body fails");
+        eventually(() -> task.runs().size() == 2, "a loss is no failure");
+        IllegalStateException failure = new IllegalStateException("a task fails");
 
-        body.last().end.completeExceptionally(failure);
+        task.last().end.completeExceptionally(failure);
 
         eventually(
                 () -> election.state() == RecipeState.FAILED
@@ -382,29 +382,29 @@ public abstract class LeaderElectionContract extends LeadershipContract {
     }
 
     @Test
-    void bodyThatFailsHandsOverAndRunsAgain() {
-        ManualBody body = new ManualBody(log, true);
+    void taskThatFailsHandsOverAndRunsAgain() {
+        ManualTask task = new ManualTask(log, true);
         LeaderElection election =
-                started("a", body, builder -> builder.retryDelay(Duration.ofSeconds(2), Duration.ofSeconds(2)));
-        eventually(() -> body.runs().size() == 1, "the body runs");
-        IllegalStateException failure = new IllegalStateException("a body fails");
+                started("a", task, builder -> builder.retryDelay(Duration.ofSeconds(2), Duration.ofSeconds(2)));
+        eventually(() -> task.runs().size() == 1, "the task runs");
+        IllegalStateException failure = new IllegalStateException("a task fails");
 
-        body.last().end.completeExceptionally(failure);
+        task.last().end.completeExceptionally(failure);
 
         eventually(
                 () -> election.state() == RecipeState.JOINING
                         && election.lastFailure().equals(Optional.of(failure)),
                 "the failure shows while it pauses");
-        eventually(() -> body.runs().size() == 2, "it leads again");
+        eventually(() -> task.runs().size() == 2, "it leads again");
     }
 
     @Test
-    void bodyThatThrowsInsteadOfBeginningCountsAsFailed() {
+    void taskThatThrowsInsteadOfBeginningCountsAsFailed() {
         List<Leadership> terms = new CopyOnWriteArrayList<>();
         LeaderElection election = LeaderElection.builder(NAME)
                 .asyncTask(leadership -> {
                     terms.add(leadership);
-                    throw new IllegalStateException("a body fails to begin");
+                    throw new IllegalStateException("a task fails to begin");
                 })
                 .requeue(LeaderElection.Requeue.UNTIL_FAILURE)
                 .build(open("a"));
@@ -421,7 +421,7 @@ public abstract class LeaderElectionContract extends LeadershipContract {
         Quorate client = open("a");
         makeQueueOwned(client);
         LeaderElection election = LeaderElection.builder(NAME)
-                .asyncTask(new ManualBody(log, true))
+                .asyncTask(new ManualTask(log, true))
                 .build(client);
         TermRecorder recorder = record(election);
 
@@ -430,7 +430,7 @@ public abstract class LeaderElectionContract extends LeadershipContract {
         eventually(() -> election.state() == RecipeState.FAILED, "it has given up");
         assertThat((QuorateException) election.lastFailure().orElseThrow())
                 .matches(CommitFailedException.Reason.PARENT_IS_OWNED::isReasonOf, "PARENT_IS_OWNED");
-        eventually(() -> recorder.failures().size() == 1, "the failure is told");
+        eventually(() -> recorder.failures().size() == 1, "the failure is reported");
     }
 
     @Test
@@ -438,7 +438,7 @@ public abstract class LeaderElectionContract extends LeadershipContract {
         Quorate client = open("a");
 
         assertThatThrownBy(() -> LeaderElection.builder(NAME)
-                        .asyncTask(new ManualBody(log, true))
+                        .asyncTask(new ManualTask(log, true))
                         .stopGrace(fixture().sessionTimeout().dividedBy(2))
                         .build(client))
                 .isInstanceOf(IllegalArgumentException.class)
@@ -446,7 +446,7 @@ public abstract class LeaderElectionContract extends LeadershipContract {
     }
 
     @Test
-    void blockingBodyIsInterruptedByCloseWhichWaitsForIt() throws InterruptedException {
+    void blockingTaskIsInterruptedByCloseWhichWaitsForIt() throws InterruptedException {
         assumeRealTime();
         CountDownLatch begun = new CountDownLatch(1);
         LeaderElection election = open("a").leaderElection(NAME, leadership -> {
@@ -458,7 +458,7 @@ public abstract class LeaderElectionContract extends LeadershipContract {
             }
         });
         election.start();
-        eventually(() -> begun.getCount() == 0, "the body runs");
+        eventually(() -> begun.getCount() == 0, "the task runs");
         assertThat(election.view().holder()).get().extracting(Contender::owner).isEqualTo("a");
 
         election.close();
@@ -468,7 +468,7 @@ public abstract class LeaderElectionContract extends LeadershipContract {
     }
 
     @Test
-    void threadOfABodyThatIgnoredItsInterruptIsCleanForTheNextOne() {
+    void threadOfATaskThatIgnoredItsInterruptIsCleanForTheNextOne() {
         assumeRealTime();
         fixture().require(Fault.EXPIRE);
         Quorate client = open("a");
@@ -485,34 +485,34 @@ public abstract class LeaderElectionContract extends LeadershipContract {
             Thread.currentThread().interrupt();
         });
         election.start();
-        eventually(() -> log.size() == 1, "the body runs");
+        eventually(() -> log.size() == 1, "the task runs");
 
         fixture().expire(session(client));
-        eventually(() -> Collections.frequency(log, "begins interrupted: false") == 2, "the body runs again");
+        eventually(() -> Collections.frequency(log, "begins interrupted: false") == 2, "the task runs again");
 
         assertThat(log).doesNotContain("begins interrupted: true");
         election.close();
     }
 
     @Test
-    void bodyMayCloseItsOwnElection() {
+    void taskMayCloseItsOwnElection() {
         assumeRealTime();
         List<LeaderElection> own = new CopyOnWriteArrayList<>();
         startAndAwaitEnd(open("a").leaderElection(NAME, leadership -> own.get(0).close()), own);
     }
 
     @Test
-    void bodyWithoutAThreadMayCloseItsOwnElection() {
+    void taskWithoutAThreadMayCloseItsOwnElection() {
         assumeRealTime();
         List<LeaderElection> own = new CopyOnWriteArrayList<>();
-        AsyncLeaseTask<Leadership> body = leadership -> {
+        AsyncLeaseTask<Leadership> task = leadership -> {
             own.get(0).close();
             return CompletableFuture.completedFuture(null);
         };
         startAndAwaitEnd(
                 LeaderElection.builder(NAME)
-                        .asyncTask(body)
-                        .closeTimeout(PATIENTLY)
+                        .asyncTask(task)
+                        .closeTimeout(LONG_TIMEOUT)
                         .build(open("a")),
                 own);
     }
@@ -523,25 +523,25 @@ public abstract class LeaderElectionContract extends LeadershipContract {
         eventually(() -> Closings.isClosedCleanly(election), "it has closed itself");
     }
 
-    /** The body has to be told to stop, on the very thread that closes. */
+    /** The task has to be asked to stop, on the very thread that closes. */
     @Test
     void clientMayBeClosedInACallbackOnTheOnlyThread() {
         assumeRealTime();
         OneThread callbacks = new OneThread();
         Quorate client = open("a", options -> options.callbackExecutor(callbacks));
         LeaderElection election = LeaderElection.builder(NAME)
-                .asyncTask(new ManualBody(log, true))
-                .closeTimeout(PATIENTLY)
+                .asyncTask(new ManualTask(log, true))
+                .closeTimeout(LONG_TIMEOUT)
                 .build(client);
         election.onElected(leadership -> client.close());
 
         election.start();
 
-        eventually(() -> Closings.isClosedCleanly(election), "the body has ended");
+        eventually(() -> Closings.isClosedCleanly(election), "the task has ended");
     }
 
     @Test
-    void bodyMayCloseItsClient() {
+    void taskMayCloseItsClient() {
         assumeRealTime();
         Quorate client = open("a");
         LeaderElection election = client.leaderElection(NAME, leadership -> client.close());
@@ -558,13 +558,13 @@ public abstract class LeaderElectionContract extends LeadershipContract {
         });
     }
 
-    private LeaderElection started(String owner, ManualBody body) {
-        return started(owner, body, builder -> builder);
+    private LeaderElection started(String owner, ManualTask task) {
+        return started(owner, task, builder -> builder);
     }
 
-    private LeaderElection started(String owner, ManualBody body, UnaryOperator<LeaderElection.Builder> change) {
+    private LeaderElection started(String owner, ManualTask task, UnaryOperator<LeaderElection.Builder> change) {
         LeaderElection election =
-                change.apply(LeaderElection.builder(NAME).asyncTask(body)).build(open(owner));
+                change.apply(LeaderElection.builder(NAME).asyncTask(task)).build(open(owner));
         record(election);
         election.start();
         return election;

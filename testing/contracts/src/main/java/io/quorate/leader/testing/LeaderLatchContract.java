@@ -142,7 +142,7 @@ public abstract class LeaderLatchContract extends LeadershipContract {
         await(closed);
         assertThat(a.state()).isEqualTo(RecipeState.CLOSED);
         assertThat(leads(b).term()).isGreaterThan(stale.term());
-        eventually(() -> toldToA.ends().equals(List.of(stale)), "a's callback is told");
+        eventually(() -> toldToA.ends().equals(List.of(stale)), "a's callback is reported");
         assertThat(toldToA.losses()).isEmpty();
         assertThat(participants(b)).extracting(Contender::owner).containsExactly("b");
         await(a.closeAsync());
@@ -211,13 +211,13 @@ public abstract class LeaderLatchContract extends LeadershipContract {
         Leadership leadership = leads(latch);
 
         TermRecorder late = record(latch);
-        eventually(() -> late.terms().equals(List.of(leadership)), "the late callback is told");
+        eventually(() -> late.terms().equals(List.of(leadership)), "the late callback is reported");
         List<Leadership> forgotten = new CopyOnWriteArrayList<>();
         latch.onElected(forgotten::add).close();
         int before = forgotten.size();
         leadership.stepDown();
 
-        eventually(() -> late.terms().size() == 2, "the late callback is told of the next term");
+        eventually(() -> late.terms().size() == 2, "the late callback learns of the next term");
         assertThat(forgotten).hasSize(before);
     }
 
@@ -267,7 +267,7 @@ public abstract class LeaderLatchContract extends LeadershipContract {
 
         latch.start();
 
-        eventually(() -> recorder.terms().size() == 1, "the other listener is told");
+        eventually(() -> recorder.terms().size() == 1, "the other listener is reported");
         assertThat(latch.hasLeadership()).isTrue();
     }
 
@@ -372,7 +372,7 @@ public abstract class LeaderLatchContract extends LeadershipContract {
         Session session = session(client);
 
         fixture().cut(session);
-        eventually(() -> recorder.losses().size() == 1, "the loss is told");
+        eventually(() -> recorder.losses().size() == 1, "the loss is reported");
         assertThat(latch.hasLeadership()).isFalse();
         fixture().restore(session);
 
@@ -393,7 +393,7 @@ public abstract class LeaderLatchContract extends LeadershipContract {
         fixture().deleteRaw(first.guard().key());
 
         Leadership next = leads(b);
-        eventually(() -> recorder.losses().equals(List.of(LossCause.ENTRY_DELETED)), "the loss is told");
+        eventually(() -> recorder.losses().equals(List.of(LossCause.ENTRY_DELETED)), "the loss is reported");
         eventually(() -> participants(a).size() == 2, "a stands again");
         eventually(() -> participants(b).size() == 2, "b sees it, too");
         assertThat(participants(b)).extracting(Contender::owner).containsExactly("b", "a");
@@ -536,7 +536,7 @@ public abstract class LeaderLatchContract extends LeadershipContract {
         assertThat(leadership.isHeld()).isFalse();
         assertThat(await(heldAtGrant)).isFalse();
         eventually(() -> Closings.isClosedCleanly(a), "the latch is closed");
-        eventually(() -> recorder.losses().size() == 1, "the loss is told");
+        eventually(() -> recorder.losses().size() == 1, "the loss is reported");
         assertThatThrownBy(() -> client.leaderLatch(NAME))
                 .isInstanceOf(SessionClosedException.class)
                 .hasMessageContaining("this client is closed");
@@ -578,7 +578,7 @@ public abstract class LeaderLatchContract extends LeadershipContract {
 
         assertThat((QuorateException) latch.lastFailure().orElseThrow())
                 .matches(CommitFailedException.Reason.PARENT_IS_OWNED::isReasonOf, "PARENT_IS_OWNED");
-        eventually(() -> recorder.failures().size() == 1, "the failure is told");
+        eventually(() -> recorder.failures().size() == 1, "the failure is reported");
         assertThatThrownBy(() -> await(latch.awaitAsync()))
                 .isInstanceOf(IllegalStateException.class)
                 .cause()

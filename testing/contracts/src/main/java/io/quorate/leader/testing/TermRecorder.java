@@ -42,7 +42,7 @@ public final class TermRecorder {
 
     private void stopped(Leadership term) {
         if (!term.shouldStop()) {
-            violations.add("told to stop in " + term.term() + " before the flag had changed");
+            violations.add("asked to stop in " + term.term() + " before the flag had changed");
         }
         log.add("stop " + term.term());
         ends.add(term);
@@ -67,7 +67,7 @@ public final class TermRecorder {
         return List.copyOf(terms);
     }
 
-    /** Returns the terms whose work was told to stop: all of them, except perhaps the last. */
+    /** Returns the terms whose work was asked to stop: all of them, except perhaps the last. */
     public List<Leadership> ends() {
         return List.copyOf(ends);
     }

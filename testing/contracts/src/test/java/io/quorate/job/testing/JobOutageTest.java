@@ -216,14 +216,14 @@ final class JobOutageTest extends JobContract {
     }
 
     @Test
-    void runIsToldToStopWhenTheGraceEnds() {
+    void runIsAskedToStopAfterTheCloseTimeout() {
         ScheduledJob job = start("a", EACH_MINUTE, log.lasting("a"));
         advanceToRun(minute(1));
 
         CompletableFuture<Void> closed = job.closeAsync();
         pass(9);
         assertThat(log.last().stopped).isFalse();
-        eventually(() -> log.last().stopped, "the body is told to stop");
+        eventually(() -> log.last().stopped, "the task is asked to stop");
         assertThat(log.last().heldWhenStopped).isTrue();
         pass(2);
 
@@ -232,7 +232,7 @@ final class JobOutageTest extends JobContract {
     }
 
     @Test
-    void evictedBodyThatHangsDoesNotStopTheOthers() {
+    void evictedTaskThatHangsDoesNotStopTheOthers() {
         start("a", EACH_MINUTE, log.lasting("a"));
         eventuallyIdle();
         start("b", EACH_MINUTE, log.brief("b"));
@@ -298,6 +298,28 @@ final class JobOutageTest extends JobContract {
         }
     }
 
+    @Test
+    void jobThatIsClosedBeforeTheReplyTakesItsClaimBack() {
+        Quorate client = open("a", Duration.ofSeconds(30));
+        ScheduledJob job = start(client, EACH_HOUR, log.brief("a"), builder -> builder);
+        eventuallyIdle();
+        pass(1);
+        Session session = session(client);
+        fixture().loseNextReply(session);
+        clock.set(minute(60));
+        eventually(() -> session.state() != SessionState.CONNECTED, "the reply is lost");
+        fixture().cut(session);
+
+        var unused = job.closeAsync();
+        pass(5);
+        fixture().restore(session);
+        start("b", EACH_HOUR, log.brief("b"));
+        pass(60);
+
+        assertThat(log.dueTimes()).containsExactly(minute(60));
+        assertThat(runs(Outcome.LOST)).isEmpty();
+    }
+
     @ParameterizedTest
     @CsvSource({"1, 1", "6, 0"})
     void restartBesideAnotherScheduleCatchesUpIfBrief(int minutesLate, int runs) {
@@ -350,7 +372,7 @@ final class JobOutageTest extends JobContract {
         fixture().startService();
     }
 
-    /** An idle instance hands over every ten minutes, so with the longer interval each one leads before each run. */
+    /** An idle instance hands over after ten minutes. With the longer interval, the same one would get every run. */
     @ParameterizedTest
     @ValueSource(ints = {2, 700})
     void instanceWhoseTaskFailsLeavesRunsToAHealthyOne(int secondsBetweenRuns) {

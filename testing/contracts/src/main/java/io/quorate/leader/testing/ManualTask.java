@@ -8,8 +8,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/** A body that ends when a test says so, and remembers each of its runs. */
-final class ManualBody implements AsyncLeaseTask<Leadership> {
+/** A task that ends when a test says so, and remembers each of its runs. */
+final class ManualTask implements AsyncLeaseTask<Leadership> {
 
     /** One run. */
     static final class Run {
@@ -28,12 +28,12 @@ final class ManualBody implements AsyncLeaseTask<Leadership> {
     private final boolean complies;
 
     /**
-     * Creates a body.
+     * Creates a task.
      *
      * @param log where it writes down what happens to it
-     * @param complies whether it ends at once when it is told to stop
+     * @param complies whether it ends at once when it is asked to stop
      */
-    ManualBody(List<String> log, boolean complies) {
+    ManualTask(List<String> log, boolean complies) {
         this.log = log;
         this.complies = complies;
     }
@@ -41,13 +41,13 @@ final class ManualBody implements AsyncLeaseTask<Leadership> {
     @Override
     public CompletionStage<?> run(Leadership leadership) {
         Run run = new Run(leadership);
-        log.add("body begins");
+        log.add("task begins");
         leadership.onStop(() -> {
-            log.add("body is told to stop");
+            log.add("task is asked to stop");
             run.heldWhenStopped = leadership.isHeld();
             run.stopped = true;
             if (complies) {
-                log.add("body ends");
+                log.add("task ends");
                 run.end.complete(null);
             }
         });
