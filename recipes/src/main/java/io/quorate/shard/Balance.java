@@ -54,7 +54,7 @@ final class Balance {
         private int target;
 
         /** Creates the share of a present member, or a reserved one. */
-        private Share(Plan.Slot slot, @Nullable Member member, int loadElsewhere) {
+        private Share(Plan.Slot slot, @Nullable ShardMember member, int loadElsewhere) {
             this.slot = slot;
             this.isPresent = member != null;
             this.weight = member == null ? 0 : member.weight();
@@ -102,7 +102,11 @@ final class Balance {
      * @param loadElsewhere returns how many shards of other services a member has
      */
     static Plan next(
-            Plan before, List<Member> present, Set<Long> expired, int maxMoves, ToIntFunction<Member> loadElsewhere) {
+            Plan before,
+            List<ShardMember> present,
+            Set<Long> expired,
+            int maxMoves,
+            ToIntFunction<ShardMember> loadElsewhere) {
         Balance balance = new Balance(before.shards());
         balance.assign(before, present, expired, loadElsewhere);
         balance.move(maxMoves);
@@ -115,7 +119,7 @@ final class Balance {
      *
      * @param balanced a plan that {@link #next} does not change
      */
-    static Plan spread(Plan balanced, List<Member> present, ToIntFunction<Member> loadElsewhere) {
+    static Plan spread(Plan balanced, List<ShardMember> present, ToIntFunction<ShardMember> loadElsewhere) {
         Balance balance = new Balance(balanced.shards());
         balance.assign(balanced, present, Set.of(), loadElsewhere);
         balance.spreadOne();
@@ -127,12 +131,13 @@ final class Balance {
     }
 
     /** Gives each member the shards that it or its predecessor had, and then those that need an owner. */
-    private void assign(Plan before, List<Member> present, Set<Long> expired, ToIntFunction<Member> loadElsewhere) {
-        Map<Long, Member> members = new HashMap<>();
+    private void assign(
+            Plan before, List<ShardMember> present, Set<Long> expired, ToIntFunction<ShardMember> loadElsewhere) {
+        Map<Long, ShardMember> members = new HashMap<>();
         present.forEach(member -> members.put(member.joined(), member));
         BitSet assigned = new BitSet();
         for (Plan.Slot slot : Succession.slots(before, present, expired)) {
-            Member member = members.get(slot.member());
+            ShardMember member = members.get(slot.member());
             shares.add(new Share(slot, member, member == null ? 0 : loadElsewhere.applyAsInt(member)));
             slot.owned().forEach(assigned::set);
         }

@@ -31,7 +31,8 @@ record Plan(int shards, List<Slot> slots) {
      *
      * @param name its owner name
      * @param member the revision at which it joined
-     * @param returnGrace how long its shards are reserved
+     * @param returnGrace how long its shards are reserved; once it is absent, the remaining time, see
+     *     {@link Reservations}
      * @param owned the numbers of its shards, in ascending order
      * @param restarts how often in a row it has passed to a process that seemed to crash again
      */

@@ -98,7 +98,8 @@ public final class PlannedShardOwner implements ShardOwner, PersistentWatch.List
         this.serialExecutor = new SerialExecutor(what, Runnable::run);
         this.feed = new PersistentWatch(context, serialExecutor, keys.root(), Watch.Scope.SUBTREE, this);
         this.view = new ShardView(keys);
-        this.failures = new ShardFailures(context, serialExecutor, name, options.failurePause(), this::announce);
+        this.failures = new ShardFailures(
+                context, serialExecutor, name, options.failurePause(), view::unserved, this::announce);
         this.service = new ServedShard.Context(
                 context, serialExecutor, bodies, this::newElection, failures, this::isConnected, this::leave);
         this.membership =
@@ -138,7 +139,7 @@ public final class PlannedShardOwner implements ShardOwner, PersistentWatch.List
 
     private Bytes note() {
         int weight = isHandingOver || isWatchRefused ? 0 : options.weight();
-        return Member.note(
+        return ShardMember.note(
                 context.ownerName(), shards, weight, options.returnGrace(), acknowledged, failures.declined());
     }
 
@@ -233,6 +234,7 @@ public final class PlannedShardOwner implements ShardOwner, PersistentWatch.List
         // An owner that leaves may join the others again with a new session, and then takes no shard.
         if (!isLeavingAll) {
             acknowledgeNamesakes();
+            failures.acceptUnserved();
             followPlan();
             planner.changed();
         }
@@ -241,7 +243,7 @@ public final class PlannedShardOwner implements ShardOwner, PersistentWatch.List
     /** Shows later members with the same name that this one is alive, see {@link Succession}. */
     private void acknowledgeNamesakes() {
         String own = context.ownerName();
-        for (Member member : view.members()) {
+        for (ShardMember member : view.members()) {
             if (self() != 0
                     && member.joined() > Math.max(self(), acknowledged)
                     && member.name().equals(own)) {

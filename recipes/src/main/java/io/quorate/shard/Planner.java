@@ -14,11 +14,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.ToIntFunction;
@@ -28,18 +26,18 @@ import org.slf4j.Logger;
 
 /**
  * Replaces the plan when it no longer fits the members. Every member does so: the one that joined first at once, and
- * the others after a pause, in case it does not. If two of them commit a plan at the same time, one fails and looks
+ * the others after a pause, in case it does not. If two of them commit a plan at the same time, one fails and plans
  * again.
  *
- * <p>Confined to the flow of the owner.
+ * <p>Confined to the serial executor of the owner.
  */
 final class Planner {
 
     /** How long each member waits for the one that joined before it. */
-    private static final Duration PATIENCE = Duration.ofMillis(200);
+    private static final Duration FALLBACK_DELAY = Duration.ofMillis(200);
 
     /** The most members that wait one after the other. The others wait as long as the last of these. */
-    private static final int MOST_PATIENT = 5;
+    private static final int MAX_FALLBACK_STEPS = 5;
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
@@ -63,17 +61,15 @@ final class Planner {
     private final LongSupplier self;
     private final Executor serialExecutor;
     private final Timer timer;
-    private final Timer graceTimer;
+    private final Timer vacancyTimer;
     private final Timer settlingTimer;
+    private final Reservations reservations;
     private final Ticker ticker;
-
-    /** When members of the plan were first seen to be absent. */
-    private final Map<Long, Long> absentSince = new HashMap<>();
 
     /** Set while the plan has another number of shards and no member with that number is present. */
     private @Nullable Vacancy vacancy;
 
-    private record Vacancy(long planRevision, long observer, long sinceNanos) {}
+    private record Vacancy(List<Long> absent, long observer, long sinceNanos) {}
 
     private int spreads;
     private boolean isClosed;
@@ -103,8 +99,9 @@ final class Planner {
         this.self = self;
         this.serialExecutor = serialExecutor;
         this.timer = new Timer(context, serialExecutor);
-        this.graceTimer = new Timer(context, serialExecutor);
+        this.vacancyTimer = new Timer(context, serialExecutor);
         this.settlingTimer = new Timer(context, serialExecutor);
+        this.reservations = new Reservations(context, serialExecutor, this::changed);
         this.ticker = context.ticker();
     }
 
@@ -117,12 +114,14 @@ final class Planner {
             view.plan().ifPresent(plan -> loads.put(name, plan, view.members()));
         }
         int before = 0;
-        for (Member member : members()) {
+        for (ShardMember member : members()) {
             if (member.joined() == self.getAsLong()) {
                 if (before == 0 && member.weight() > 0) {
-                    look();
+                    replan();
                 } else {
-                    timer.set(PATIENCE.multipliedBy(Math.min(Math.max(1, before), MOST_PATIENT)), this::look);
+                    timer.set(
+                            FALLBACK_DELAY.multipliedBy(Math.min(Math.max(1, before), MAX_FALLBACK_STEPS)),
+                            this::replan);
                 }
                 return;
             }
@@ -140,28 +139,30 @@ final class Planner {
 
     void close() {
         timer.cancel();
-        graceTimer.cancel();
+        vacancyTimer.cancel();
         settlingTimer.cancel();
+        reservations.close();
         loads.remove(name);
         isClosed = true;
     }
 
     /** Returns the members that are configured with the same number of shards as this one. */
-    private List<Member> members() {
+    private List<ShardMember> members() {
         return view.members().stream().filter(member -> member.fits(shards)).toList();
     }
 
-    private void look() {
+    private void replan() {
         if (isClosed || isCommitting || self.getAsLong() == 0 || !mayPlan()) {
             return;
         }
-        List<Member> members = members();
+        List<ShardMember> members = members();
         Plan before = view.plan().filter(plan -> plan.shards() == shards).orElseGet(() -> actual(members));
         int moving = moving(before, members);
         isMoving = moving > 0;
         int maxMoves = Math.max(1, shards / 10) - moving;
-        ToIntFunction<Member> loadElsewhere = loads.outside(name, members);
-        Plan next = Balance.next(before, members, expired(before, members), maxMoves, loadElsewhere);
+        ToIntFunction<ShardMember> loadElsewhere = loads.outside(name, members);
+        reservations.update(before, view.members());
+        Plan next = Balance.next(before, members, reservations.expired(), maxMoves, loadElsewhere);
         int joined = next.slots().size() - before.slots().size();
         if (joined > 0) {
             spreads += joined * SPREADS_PER_JOIN;
@@ -175,12 +176,14 @@ final class Planner {
                 settlingTimer.set(SETTLING, this::settled);
             }
             commit(next);
+        } else if (reservations.isCheckpointDue()) {
+            commit(next);
         }
     }
 
-    /** Looks at the other services for the last time, unless that moves another shard. */
+    /** Considers the other services for the last time, unless that moves another shard. */
     private void settled() {
-        look();
+        replan();
         if (!isCommitting && !isMoving) {
             spreads = 0;
         } else if (spreads > 0 && !isClosed) {
@@ -204,7 +207,7 @@ final class Planner {
                         (isUnreadable && !member.isUnderstood()) || (!member.fits(shards) && ownsAny(member)));
     }
 
-    private boolean ownsAny(Member member) {
+    private boolean ownsAny(ShardMember member) {
         return IntStream.range(0, ShardOwner.MAX_SHARDS).anyMatch(shard -> isOwnedBy(shard, member.session()));
     }
 
@@ -213,34 +216,28 @@ final class Planner {
      * or a restart, an instance with a wrong number may merely be the first one that is back.
      */
     private boolean isAbandoned(Plan plan) {
-        long revision = view.planEntry().orElseThrow().modRevision();
+        List<Long> absent = plan.slots().stream().map(Plan.Slot::member).toList();
         Vacancy seen = vacancy;
-        if (seen == null || seen.planRevision() != revision || seen.observer() != self.getAsLong()) {
-            seen = new Vacancy(revision, self.getAsLong(), ticker.nanos());
+        if (seen == null || !seen.absent().equals(absent) || seen.observer() != self.getAsLong()) {
+            seen = new Vacancy(absent, self.getAsLong(), ticker.nanos());
             vacancy = seen;
         }
-        long wait = context.sessionTimeout().toNanos();
-        for (Plan.Slot slot : plan.slots()) {
-            wait = Math.max(wait, graceNanos(slot, plan));
+        reservations.update(plan, view.members());
+        Duration left = context.sessionTimeout().minusNanos(ticker.nanos() - seen.sinceNanos());
+        if (left.compareTo(Duration.ZERO) > 0) {
+            vacancyTimer.set(left, this::changed);
+        } else if (reservations.expired().containsAll(absent)) {
+            log.warn("No instance of '{}' with {} shards is left. The service now has {}", name, plan.shards(), shards);
+            return true;
         }
-        long left = wait - (ticker.nanos() - seen.sinceNanos());
-        if (left > 0) {
-            graceTimer.set(Duration.ofNanos(left), this::changed);
-            return false;
+        if (reservations.isCheckpointDue()) {
+            commit(plan);
         }
-        log.warn("No instance of '{}' with {} shards is left. The service now has {}", name, plan.shards(), shards);
-        return true;
-    }
-
-    /** Returns how long a slot is reserved: not at all if its instance has returned with another number of shards. */
-    private long graceNanos(Plan.Slot slot, Plan plan) {
-        boolean hasReturned = view.members().stream()
-                .anyMatch(member -> member.name().equals(slot.name()) && !member.fits(plan.shards()));
-        return hasReturned ? 0 : slot.returnGrace().toNanos();
+        return false;
     }
 
     private void commit(Plan next) {
-        Bytes value = next.format();
+        Bytes value = reservations.withRemainingTimes(next).format();
         Commit commit = view.planEntry()
                 .map(read -> Commit.builder().update(read, value))
                 .orElseGet(() -> Commit.builder().create(keys.plan(), value))
@@ -257,16 +254,16 @@ final class Planner {
                                 "The plan for the shards of '{}' could not be written, and is tried again: {}",
                                 name,
                                 failure);
-                        timer.set(RETRY_DELAY, this::look);
+                        timer.set(RETRY_DELAY, this::replan);
                     }
                 }));
     }
 
     /** Returns the plan that the owners follow by themselves, for a service whose plan is missing. */
-    private Plan actual(List<Member> members) {
+    private Plan actual(List<ShardMember> members) {
         BitSet seen = new BitSet();
         List<Plan.Slot> slots = new ArrayList<>();
-        for (Member member : members) {
+        for (ShardMember member : members) {
             List<Integer> owned = new ArrayList<>();
             for (int shard = 0; shard < shards; shard++) {
                 if (!seen.get(shard) && isOwnedBy(shard, member.session())) {
@@ -288,7 +285,7 @@ final class Planner {
     }
 
     /** Returns how many shards still have another owner than a plan says. */
-    private int moving(Plan plan, List<Member> members) {
+    private int moving(Plan plan, List<ShardMember> members) {
         Map<Long, @Nullable SessionId> sessions = new HashMap<>();
         members.forEach(member -> sessions.put(member.joined(), member.session()));
         int moving = 0;
@@ -299,34 +296,5 @@ final class Planner {
             }
         }
         return moving;
-    }
-
-    /**
-     * Returns the absent members whose shards are no longer reserved, and looks again when that is so for the next one.
-     */
-    private Set<Long> expired(Plan plan, List<Member> members) {
-        Set<Long> present = new HashSet<>();
-        members.forEach(member -> present.add(member.joined()));
-        Set<Long> absent = new HashSet<>();
-        Set<Long> expired = new HashSet<>();
-        long now = ticker.nanos();
-        long next = Long.MAX_VALUE;
-        for (Plan.Slot slot : plan.slots()) {
-            if (!present.contains(slot.member())) {
-                absent.add(slot.member());
-                long since = absentSince.computeIfAbsent(slot.member(), first -> now);
-                long left = graceNanos(slot, plan) - (now - since);
-                if (left <= 0) {
-                    expired.add(slot.member());
-                } else {
-                    next = Math.min(next, left);
-                }
-            }
-        }
-        absentSince.keySet().retainAll(absent);
-        if (next < Long.MAX_VALUE) {
-            graceTimer.set(Duration.ofNanos(next), this::changed);
-        }
-        return expired;
     }
 }

@@ -96,6 +96,7 @@ final class ServedShard {
         thread = null;
         service.serialExecutor().execute(() -> {
             running = null;
+            service.failures().ended(index);
             timer.cancel();
             if (byItself && failure != null) {
                 service.failures().failed(index, failure);

@@ -14,6 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
@@ -22,7 +23,11 @@ import org.slf4j.Logger;
  * <p>The instance declines a shard after {@value #MAX_FAILURES} failures in a row. After a pause it accepts all shards
  * again, on probation: the first failure then begins a pause that is twice as long.
  *
- * <p>Confined to the flow of the owner, except for {@link #causes()}.
+ * <p>The long pauses protect shards that work elsewhere. They would also keep a shard from an instance that has
+ * recovered. So the instance accepts a shard after the first pause already if no other instance serves it either. The
+ * exception is a shard that failed while another one kept working here: then the fault is probably in that shard.
+ *
+ * <p>Confined to the serial executor of the owner, except for {@link #causes()}.
  */
 final class ShardFailures {
 
@@ -42,11 +47,17 @@ final class ShardFailures {
     private final RecipeContext context;
     private final Executor serialExecutor;
     private final String service;
+    private final Duration firstPause;
+    private final Supplier<Set<Integer>> unserved;
     private final Runnable onChange;
     private final Ticker ticker;
     private final Backoff pauses;
     private final Timer pauseTimer;
     private final Map<Integer, Failure> failures = new HashMap<>();
+
+    /** When the running tasks began, by shard. */
+    private final Map<Integer, Long> runningSince = new HashMap<>();
+
     private boolean isPausing;
     private boolean hasPaused;
     private long pauseEndedNanos;
@@ -55,7 +66,7 @@ final class ShardFailures {
 
     /** The recent failures of one shard. */
     private final class Failure {
-        private final Timer recovery = new Timer(context, serialExecutor);
+        private final Timer timer = new Timer(context, serialExecutor);
         private Throwable cause;
         private int inARow;
         private long lastNanos;
@@ -71,15 +82,23 @@ final class ShardFailures {
     }
 
     /**
-     * Creates it without failures.
+     * Creates a tracker without failures.
      *
-     * @param onChange called by the flow when {@link #declined()} may have changed
+     * @param unserved returns the shards that fail on the member that the plan gives them to
+     * @param onChange called on the serial executor when {@link #declined()} may have changed
      */
     ShardFailures(
-            RecipeContext context, Executor serialExecutor, String service, Duration firstPause, Runnable onChange) {
+            RecipeContext context,
+            Executor serialExecutor,
+            String service,
+            Duration firstPause,
+            Supplier<Set<Integer>> unserved,
+            Runnable onChange) {
         this.context = context;
         this.serialExecutor = serialExecutor;
         this.service = service;
+        this.firstPause = firstPause;
+        this.unserved = unserved;
         this.onChange = onChange;
         this.ticker = context.ticker();
         this.pauses = new Backoff(firstPause, firstPause.multipliedBy(LONGEST_PAUSE));
@@ -104,14 +123,20 @@ final class ShardFailures {
 
     /** Called when a body begins. */
     void began(int shard) {
+        runningSince.put(shard, ticker.nanos());
         Failure failure = failures.get(shard);
         if (failure != null) {
-            failure.recovery.set(RECOVERY, () -> {
+            failure.timer.set(RECOVERY, () -> {
                 failure.isFailing = false;
                 failure.isDeclined = false;
                 publish();
             });
         }
+    }
+
+    /** Called when a task has ended, for whatever reason. */
+    void ended(int shard) {
+        runningSince.remove(shard);
     }
 
     /** Called when a body or a claim has failed. */
@@ -128,26 +153,54 @@ final class ShardFailures {
     void forget(int shard) {
         Failure failure = failures.remove(shard);
         if (failure != null) {
-            failure.recovery.cancel();
+            failure.timer.cancel();
             publish();
         }
     }
 
     /** Called when this instance no longer stands for a shard. */
     void left(int shard) {
+        ended(shard);
         Failure failure = failures.get(shard);
         if (failure != null && failure.isDeclined) {
-            failure.recovery.cancel();
+            failure.timer.set(firstPause, this::acceptUnserved);
             failure.isFailing = false;
         } else {
             forget(shard);
         }
     }
 
+    /** Stops declining the shards that no instance serves and that may work here by now. */
+    void acceptUnserved() {
+        if (failures.isEmpty()) {
+            return;
+        }
+        long now = ticker.nanos();
+        long longestRun = runningSince.values().stream()
+                .mapToLong(since -> now - since)
+                .max()
+                .orElse(0);
+        boolean hasChanged = false;
+        for (int shard : unserved.get()) {
+            Failure failure = failures.get(shard);
+            if (failure != null && failure.isDeclined && !failure.isFailing) {
+                long age = now - failure.lastNanos;
+                if (age >= firstPause.toNanos() && age > longestRun) {
+                    failure.timer.cancel();
+                    failures.remove(shard);
+                    hasChanged = true;
+                }
+            }
+        }
+        if (hasChanged) {
+            publish();
+        }
+    }
+
     void close() {
         isClosed = true;
         pauseTimer.cancel();
-        failures.values().forEach(failure -> failure.recovery.cancel());
+        failures.values().forEach(failure -> failure.timer.cancel());
         failures.clear();
     }
 
@@ -157,7 +210,7 @@ final class ShardFailures {
         }
         long now = ticker.nanos();
         Failure failure = failures.computeIfAbsent(shard, first -> new Failure(cause));
-        failure.recovery.cancel();
+        failure.timer.cancel();
         failure.cause = cause;
         failure.inARow = now - failure.lastNanos < STABLE_NANOS ? Math.min(failure.inARow + 1, MAX_FAILURES) : 1;
         failure.lastNanos = now;

@@ -25,7 +25,7 @@ public final class ShardLoads {
     public ShardLoads() {}
 
     /** Records the latest plan of a service. */
-    void put(String service, Plan plan, List<Member> members) {
+    void put(String service, Plan plan, List<ShardMember> members) {
         Map<Long, @Nullable SessionId> sessions = new HashMap<>();
         members.forEach(member -> sessions.put(member.joined(), member.session()));
         services.put(
@@ -46,7 +46,7 @@ public final class ShardLoads {
      * Returns how many shards of other services each member of a service has. Instances may share a name, so the
      * session identifies them. The name counts only for shards of other sessions, such as one before a restart.
      */
-    ToIntFunction<Member> outside(String service, List<Member> members) {
+    ToIntFunction<ShardMember> outside(String service, List<ShardMember> members) {
         Set<@Nullable SessionId> sessions = new HashSet<>();
         members.forEach(member -> sessions.add(member.session()));
         List<Load> loads = services.entrySet().stream()

@@ -8,9 +8,11 @@ import io.quorate.lease.Contender;
 import io.quorate.recipe.OrderedTickets;
 import io.quorate.spi.WatchBatch;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -22,14 +24,14 @@ final class ShardView {
     private static final Logger log = EscapingLogger.of(ShardView.class);
 
     private final ShardKeys keys;
-    private final OrderedTickets<Member> members;
+    private final OrderedTickets<ShardMember> members;
     private final Map<Integer, OrderedTickets<Contender>> owners = new HashMap<>();
     private @Nullable Entry planEntry;
     private @Nullable Plan plan;
 
     ShardView(ShardKeys keys) {
         this.keys = keys;
-        this.members = new OrderedTickets<>(keys.members(), Member::read);
+        this.members = new OrderedTickets<>(keys.members(), ShardMember::read);
     }
 
     /** Applies a batch and returns whether it has changed the plan or the members. */
@@ -89,7 +91,7 @@ final class ShardView {
     }
 
     /** Returns the members in the order in which they joined. */
-    List<Member> members() {
+    List<ShardMember> members() {
         return members.list();
     }
 
@@ -97,6 +99,20 @@ final class ShardView {
     Optional<Contender> owner(int shard) {
         OrderedTickets<Contender> queue = owners.get(shard);
         return queue == null ? Optional.empty() : queue.first();
+    }
+
+    /** Returns the shards that the plan gives to a member that declines them. No instance serves these. */
+    Set<Integer> unserved() {
+        Set<Integer> unserved = new HashSet<>();
+        for (ShardMember member : members()) {
+            if (!member.declined().isEmpty()) {
+                plan().flatMap(current -> current.slotOf(member.joined()))
+                        .ifPresent(slot -> slot.owned().stream()
+                                .filter(member.declined()::contains)
+                                .forEach(unserved::add));
+            }
+        }
+        return unserved;
     }
 
     /** Returns whether another instance waits for the shard of an owner. */

@@ -24,15 +24,15 @@ final class Succession {
     private static final int MAX_SLOTS = 1_000;
 
     private final Plan before;
-    private final List<Member> present;
-    private final Map<Long, Member> byRevision = new HashMap<>();
-    private final Map<String, List<Member>> byName = new HashMap<>();
-    private final Map<Long, Member> withoutSlot = new LinkedHashMap<>();
+    private final List<ShardMember> present;
+    private final Map<Long, ShardMember> byRevision = new HashMap<>();
+    private final Map<String, List<ShardMember>> byName = new HashMap<>();
+    private final Map<Long, ShardMember> withoutSlot = new LinkedHashMap<>();
 
-    private Succession(Plan before, List<Member> present) {
+    private Succession(Plan before, List<ShardMember> present) {
         this.before = before;
         this.present = present;
-        for (Member member : present) {
+        for (ShardMember member : present) {
             byRevision.put(member.joined(), member);
             byName.computeIfAbsent(member.name(), first -> new ArrayList<>()).add(member);
             withoutSlot.put(member.joined(), member);
@@ -46,15 +46,15 @@ final class Succession {
      * @param present the present members, in the order in which they joined
      * @param expired the absent members whose shards are no longer reserved
      */
-    static List<Plan.Slot> slots(Plan before, List<Member> present, Set<Long> expired) {
+    static List<Plan.Slot> slots(Plan before, List<ShardMember> present, Set<Long> expired) {
         return new Succession(before, present).slots(expired);
     }
 
     private List<Plan.Slot> slots(Set<Long> expired) {
         List<Plan.Slot> slots = new ArrayList<>();
         for (Plan.Slot slot : before.slots()) {
-            Member owner = byRevision.get(slot.member());
-            Member heir = owner == null ? heirOf(slot) : null;
+            ShardMember owner = byRevision.get(slot.member());
+            ShardMember heir = owner == null ? heirOf(slot) : null;
             if (owner != null) {
                 slots.add(slot(owner, slot.owned(), mayHaveCrashed(owner) ? slot.restarts() : 0));
             } else if (heir != null) {
@@ -66,7 +66,7 @@ final class Succession {
                 slots.add(slot);
             }
         }
-        for (Member member : present) {
+        for (ShardMember member : present) {
             if (withoutSlot.containsKey(member.joined()) && !mayHaveCrashed(member)) {
                 slots.add(slot(member, List.of(), 0));
             }
@@ -74,12 +74,12 @@ final class Succession {
         return slots;
     }
 
-    private static Plan.Slot slot(Member member, List<Integer> owned, int restarts) {
+    private static Plan.Slot slot(ShardMember member, List<Integer> owned, int restarts) {
         return new Plan.Slot(member.name(), member.joined(), member.returnGrace(), owned, restarts);
     }
 
     /** Returns the latest member that has the name of a slot and no slot of its own. Earlier ones may be dead. */
-    private @Nullable Member heirOf(Plan.Slot slot) {
+    private @Nullable ShardMember heirOf(Plan.Slot slot) {
         return namesakes(slot.name()).stream()
                 .filter(member -> withoutSlot.containsKey(member.joined()))
                 .reduce((earlier, later) -> later)
@@ -87,12 +87,12 @@ final class Succession {
     }
 
     /** Returns whether a member and another one may be two runs of the same instance. */
-    private boolean mayHaveCrashed(Member member) {
+    private boolean mayHaveCrashed(ShardMember member) {
         return namesakes(member.name()).stream()
                 .anyMatch(other -> other.mayHaveRestartedAs(member) || member.mayHaveRestartedAs(other));
     }
 
-    private List<Member> namesakes(String name) {
+    private List<ShardMember> namesakes(String name) {
         return byName.getOrDefault(name, List.of());
     }
 
@@ -104,7 +104,7 @@ final class Succession {
 
     /** Returns whether the successor has started before this member left, so that no other process will return. */
     private boolean hasBeenReplaced(Plan.Slot slot) {
-        List<Member> namesakes = namesakes(slot.name());
+        List<ShardMember> namesakes = namesakes(slot.name());
         long slots = before.slots().stream()
                 .filter(other -> other.name().equals(slot.name()))
                 .count();

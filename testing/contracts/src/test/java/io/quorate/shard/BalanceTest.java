@@ -23,22 +23,22 @@ class BalanceTest {
 
     private long lastJoined;
 
-    private Member member(String name, int weight) {
+    private ShardMember member(String name, int weight) {
         long joined = ++lastJoined;
-        return new Member(joined, new SessionId(joined), name, 0, weight, Duration.ZERO, Long.MAX_VALUE, Set.of());
+        return new ShardMember(joined, new SessionId(joined), name, 0, weight, Duration.ZERO, Long.MAX_VALUE, Set.of());
     }
 
-    private List<Member> members(int count) {
+    private List<ShardMember> members(int count) {
         return IntStream.range(0, count)
                 .mapToObj(i -> member("m" + i, 1))
                 .collect(Collectors.toCollection(ArrayList::new));
     }
 
-    private static Plan next(Plan before, List<Member> present, Set<Long> expired, int maxMoves) {
+    private static Plan next(Plan before, List<ShardMember> present, Set<Long> expired, int maxMoves) {
         return Balance.next(before, present, expired, maxMoves, member -> 0);
     }
 
-    private static Plan planned(int shards, List<Member> members) {
+    private static Plan planned(int shards, List<ShardMember> members) {
         return next(new Plan(shards, List.of()), members, Set.of(), ALL);
     }
 
@@ -65,7 +65,7 @@ class BalanceTest {
 
     @Test
     void joinOfA41stMemberMoves24Of1024Shards() {
-        List<Member> members = members(40);
+        List<ShardMember> members = members(40);
         Plan before = planned(1024, members);
         members.add(member("new", 1));
 
@@ -77,9 +77,9 @@ class BalanceTest {
 
     @Test
     void leaveMovesOnlyTheShardsOfTheLeaver() {
-        List<Member> members = members(40);
+        List<ShardMember> members = members(40);
         Plan before = planned(1024, members);
-        Member leaver = members.remove(7);
+        ShardMember leaver = members.remove(7);
 
         Plan after = next(before, members, Set.of(leaver.joined()), ALL);
 
@@ -90,7 +90,7 @@ class BalanceTest {
 
     @Test
     void restartedMemberTakesThePlaceOfItsPredecessor() {
-        List<Member> members = members(10);
+        List<ShardMember> members = members(10);
         Plan before = planned(1000, members);
         Plan plan = before;
         for (int i = 0; i < members.size(); i++) {
@@ -113,10 +113,10 @@ class BalanceTest {
 
     @Test
     void absentMemberGetsNoFurtherShards() {
-        List<Member> members = members(3);
+        List<ShardMember> members = members(3);
         Plan before = planned(90, members);
-        Member absent = members.remove(0);
-        Member leaver = members.remove(0);
+        ShardMember absent = members.remove(0);
+        ShardMember leaver = members.remove(0);
 
         Plan after = next(before, members, Set.of(leaver.joined()), ALL);
 
@@ -126,7 +126,7 @@ class BalanceTest {
 
     @Test
     void limitHoldsForShardsThatHaveAnOwner() {
-        List<Member> members = members(2);
+        List<ShardMember> members = members(2);
         Plan plan = planned(100, members);
         members.add(member("new", 1));
 
@@ -148,7 +148,7 @@ class BalanceTest {
 
     @Test
     void membersGetSharesByTheirWeights() {
-        List<Member> members = List.of(member("small", 1), member("large", 3), member("leaving", 0));
+        List<ShardMember> members = List.of(member("small", 1), member("large", 3), member("leaving", 0));
 
         assertThat(sizes(planned(100, members))).containsExactly(25, 75, 0);
         assertThat(sizes(planned(100, members.subList(2, 3))))
@@ -165,7 +165,7 @@ class BalanceTest {
         Random random = new Random(7);
         for (int round = 0; round < 200; round++) {
             int shards = 1 + random.nextInt(300);
-            List<Member> members = members(1 + random.nextInt(12));
+            List<ShardMember> members = members(1 + random.nextInt(12));
             Plan plan = planned(shards, members);
             for (int step = 0; step < 20; step++) {
                 Set<Long> gone = Set.of();
@@ -199,7 +199,7 @@ class BalanceTest {
         Random random = new Random(11);
         for (int round = 0; round < 2_000; round++) {
             int shards = 1 + random.nextInt(12);
-            List<Member> members = members(1 + random.nextInt(5));
+            List<ShardMember> members = members(1 + random.nextInt(5));
             Plan before = planned(shards, members);
             members.replaceAll(member -> declining(
                     member,
@@ -222,7 +222,7 @@ class BalanceTest {
 
     @Test
     void shardThatThreeDeclineMovesOnlyToAHealthyMember() {
-        List<Member> members = members(4);
+        List<ShardMember> members = members(4);
         Plan before = planned(4, members);
         for (int i = 0; i < 4; i++) {
             members.set(i, declining(members.get(i), 1, i < 3 ? Set.of(0) : Set.of(1)));
@@ -237,16 +237,16 @@ class BalanceTest {
 
     @Test
     void declinedShardStaysReservedForAnAbsentMember() {
-        List<Member> members = members(3);
+        List<ShardMember> members = members(3);
         Plan before = planned(3, members);
-        Member absent = members.remove(0);
+        ShardMember absent = members.remove(0);
         members.set(0, declining(members.get(0), 1, Set.of(0)));
 
         assertThat(owners(next(before, members, Set.of(), ALL)).get(0)).isEqualTo(absent.joined());
     }
 
-    private static Member declining(Member member, int weight, Set<Integer> declined) {
-        return new Member(member.joined(), member.session(), member.name(), 0, weight, Duration.ZERO, 0, declined);
+    private static ShardMember declining(ShardMember member, int weight, Set<Integer> declined) {
+        return new ShardMember(member.joined(), member.session(), member.name(), 0, weight, Duration.ZERO, 0, declined);
     }
 
     @Test

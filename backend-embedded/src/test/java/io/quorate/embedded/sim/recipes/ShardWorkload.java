@@ -338,7 +338,7 @@ final class ShardWorkload implements Workload {
             String[] slot = line.substring(line.indexOf('=') + 1).split("\t", -1);
             if (slot.length == 4
                     && !slot[3].isEmpty()
-                    && Long.parseLong(slot[2]) == LONG_GRACE.toMillis()
+                    && Long.parseLong(slot[2]) > LONG_GRACE.toMillis() / 2
                     && instances.stream()
                             .noneMatch(each -> each.client.instanceName().equals(slot[0]))) {
                 for (String range : slot[3].split(",", -1)) {

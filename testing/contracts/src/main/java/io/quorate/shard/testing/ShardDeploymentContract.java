@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -33,6 +34,8 @@ public abstract class ShardDeploymentContract extends ShardScenario {
 
     private static final ShardOptions WITH_GRACE =
             OPTIONS.toBuilder().returnGrace(Duration.ofHours(1)).build();
+    private static final ShardOptions TWO_MINUTES =
+            OPTIONS.toBuilder().returnGrace(Duration.ofMinutes(2)).build();
 
     private final Map<String, Instance> instances = new HashMap<>();
     private final List<Session> killed = new ArrayList<>();
@@ -165,6 +168,76 @@ public abstract class ShardDeploymentContract extends ShardScenario {
         pass(Duration.ofSeconds(2));
 
         assertThat(owners()).hasSize(SHARDS);
+    }
+
+    @Test
+    void rollingDeploymentDoesNotProlongTheGrace() {
+        assumeVirtualTime();
+        startThree(TWO_MINUTES);
+        await(instance("a").owner().closeAsync());
+        pass(Duration.ofSeconds(109));
+
+        for (String name : List.of("b", "c")) {
+            await(instance(name).owner().closeAsync());
+            launch(name + "#1", SHARDS, TWO_MINUTES);
+            pass(Duration.ofSeconds(5));
+        }
+
+        assertThat(owners()).hasSize(8);
+        pass(Duration.ofSeconds(2));
+        assertThat(owners()).hasSize(SHARDS);
+    }
+
+    @Test
+    void graceEndsAlthoughTheOnlyPlannerKeepsRestarting() {
+        assumeVirtualTime();
+        launch("a", SHARDS, TWO_MINUTES);
+        launch("b#0", SHARDS, TWO_MINUTES);
+        serves("b#0", 6);
+        await(instance("a").owner().closeAsync());
+
+        for (int restart = 1; restart <= 4; restart++) {
+            pass(Duration.ofSeconds(29));
+            assertThat(owners()).hasSize(6);
+            await(instance("b#" + (restart - 1)).owner().closeAsync());
+            launch("b#" + restart, SHARDS, TWO_MINUTES);
+        }
+
+        // Each restart loses the 4 seconds since the last checkpoint.
+        pass(Duration.ofSeconds(4 + 4 * 4 + 1));
+        assertThat(owners()).hasSize(SHARDS);
+    }
+
+    @Test
+    void restartOfANewReleaseDoesNotProlongOldGraces() {
+        assumeVirtualTime();
+        launch("a", SHARDS, TWO_MINUTES);
+        serves("a", SHARDS);
+        await(instance("a").owner().closeAsync());
+        launch("b", 15, OPTIONS);
+        pass(Duration.ofSeconds(60));
+
+        await(instance("b").owner().closeAsync());
+        launch("b#1", 15, OPTIONS);
+
+        pass(Duration.ofSeconds(59));
+        assertThat(owners()).isEmpty();
+        pass(Duration.ofSeconds(12));
+        assertThat(owners()).hasSize(15);
+    }
+
+    @Test
+    void longReservationIsWrittenEveryTenSeconds() {
+        assumeVirtualTime();
+        startThree(WITH_GRACE);
+        await(instance("a").owner().closeAsync());
+        pass(Duration.ofMinutes(1));
+        AtomicInteger plans = new AtomicInteger();
+        var unused = open("operator").watch(ROOT.child("plan")).onChange(change -> plans.incrementAndGet());
+
+        pass(Duration.ofMinutes(10));
+
+        assertThat(plans.get()).isBetween(58, 62);
     }
 
     @Test

@@ -166,6 +166,20 @@ public abstract class ShardFailureContract extends ShardScenario {
     }
 
     @Test
+    void healthyInstanceGetsTheOtherHalfSoonAfterAnOutage() {
+        assumeVirtualTime();
+        AtomicBoolean isDown = new AtomicBoolean(true);
+        startFailing("broken", shard -> true);
+        startFailing("healthy", shard -> isDown.get());
+        pass(Duration.ofSeconds(1_000));
+
+        isDown.set(false);
+        pass(Duration.ofSeconds(45));
+
+        assertThat(log.servedBy("healthy")).hasSize(SHARDS);
+    }
+
+    @Test
     void evictedShardWhoseBodyHangsMovesToAnotherInstance() {
         startAll("b");
         ShardOwner a = started(

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param acknowledged the latest member with the same name that it has seen. This proves that it was alive then
  * @param declined the shards that it cannot serve at present
  */
-record Member(
+record ShardMember(
         long joined,
         @Nullable SessionId session,
         String name,
@@ -53,11 +53,11 @@ record Member(
     }
 
     /** Reads a ticket. A member whose note this version does not understand gets no shards. */
-    static Member read(Entry ticket) {
+    static ShardMember read(Entry ticket) {
         Fields fields = ticket.optionalValue()
                 .flatMap(value -> Fields.parse(HEADING, value))
                 .orElseGet(Fields::new);
-        return new Member(
+        return new ShardMember(
                 ticket.createRevision(),
                 ticket.owner(),
                 fields.find("name").orElse(""),
@@ -80,7 +80,7 @@ record Member(
     }
 
     /** Returns whether a later member may be this one after a restart: this one has shown no sign of life since. */
-    boolean mayHaveRestartedAs(Member later) {
+    boolean mayHaveRestartedAs(ShardMember later) {
         return weight > 0 && joined < later.joined && acknowledged < later.joined && name.equals(later.name);
     }
 
