@@ -25,9 +25,8 @@ import io.quorate.lock.DistributedSemaphore;
 import io.quorate.queue.TaskQueue;
 import io.quorate.recipe.Projection;
 import io.quorate.recipe.RecipeContext;
-import io.quorate.shard.ShardKeys;
 import io.quorate.shard.ShardMap;
-import io.quorate.shard.ShardMapProjection;
+import io.quorate.shard.ShardOwner;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.OpenSession;
 import io.quorate.value.AtomicValue;
@@ -157,7 +156,7 @@ public final class Admin {
             case LEADERSHIP -> List.of(LeaderElection.ROOT);
             case GROUP -> List.of(Membership.ROOT);
             case JOB -> List.of(ScheduledJob.QUEUES, ScheduledJob.ROOT);
-            case SHARDS -> List.of(QueueKeys.SHARDS);
+            case SHARDS -> List.of(ShardOwner.ROOT);
             case SERVICE -> List.of(ServiceRegistration.ROOT);
             case TASK_QUEUE -> List.of(TaskQueue.ROOT);
             case LATCH -> List.of(DistributedCountDownLatch.ROOT);
@@ -261,7 +260,7 @@ public final class Admin {
      * @throws SessionClosedException if the client is closed
      */
     public Watcher<SortedMap<String, ShardMap>> watchShards() {
-        return watchAll("shards", QueueKeys.SHARDS, root -> new ShardMapProjection(new ShardKeys(root)));
+        return ShardOwner.watchAll(context);
     }
 
     /**

@@ -32,12 +32,8 @@ import io.quorate.queue.TaskQueue;
 import io.quorate.recipe.Projection;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeHost;
-import io.quorate.shard.PlannedShardOwner;
-import io.quorate.shard.ShardKeys;
-import io.quorate.shard.ShardLoads;
+import io.quorate.shard.Shard;
 import io.quorate.shard.ShardMap;
-import io.quorate.shard.ShardMapProjection;
-import io.quorate.shard.ShardOptions;
 import io.quorate.shard.ShardOwner;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Backends;
@@ -75,7 +71,6 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     private final ClientLifecycle lifecycle;
     private final RecipeContext context;
     private final Admin admin;
-    private final ShardLoads shardLoads = new ShardLoads();
 
     private Quorate(ClientLifecycle lifecycle) {
         this.lifecycle = lifecycle;
@@ -235,35 +230,16 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Returns an owner of shards with default options. See {@link #shardOwner(String, int, ShardOwner.Body,
-     * ShardOptions)}.
-     *
-     * @throws IllegalArgumentException if the number of shards is out of its range
-     */
-    public ShardOwner shardOwner(String name, int shards, ShardOwner.Body body) {
-        return shardOwner(name, shards, body, ShardOptions.builder().build());
-    }
-
-    /**
      * Returns an owner that serves a share of the shards of a service, once it is started. Every instance of the
-     * service has one.
+     * service has one. {@link ShardOwner#builder} has further settings.
      *
-     * @param shards the number of shards, 1 to {@value ShardOwner#MAX_SHARDS}. All running instances must have the
-     *     same.
+     * @param shards the number of shards, 1 to {@value ShardOwner#MAX_SHARDS}. All running instances must have the same
+     * @param task serves one shard, see {@link ShardOwner.Builder#task}
      * @throws IllegalArgumentException if the number of shards is out of its range
+     * @throws SessionClosedException if this client is closed
      */
-    public ShardOwner shardOwner(String name, int shards, ShardOwner.Body body, ShardOptions options) {
-        return PlannedShardOwner.blocking(context, name, shards, shardKeys(name), shardLoads, body, options);
-    }
-
-    /**
-     * Returns an owner of shards whose bodies need no threads of their own. See {@link #shardOwner(String, int,
-     * ShardOwner.Body, ShardOptions)}.
-     *
-     * @throws IllegalArgumentException if the number of shards is out of its range
-     */
-    public ShardOwner shardOwnerAsync(String name, int shards, ShardOwner.AsyncBody body, ShardOptions options) {
-        return PlannedShardOwner.async(context, name, shards, shardKeys(name), shardLoads, body, options);
+    public ShardOwner shardOwner(String name, int shards, LeaseTask<? super Shard> task) {
+        return ShardOwner.builder(name, shards).task(task).build(this);
     }
 
     /**
@@ -273,12 +249,7 @@ public final class Quorate implements RecipeHost, AutoCloseable {
      * @throws SessionClosedException if this client is closed
      */
     public Watcher<ShardMap> watchShards(String name) {
-        ShardKeys keys = shardKeys(name);
-        return context.watch("shards", name, keys.root(), new ShardMapProjection(keys));
-    }
-
-    private ShardKeys shardKeys(String name) {
-        return new ShardKeys(context.key(QueueKeys.SHARDS, name, ShardKeys.LONGEST_PATH));
+        return ShardOwner.watch(this, name);
     }
 
     /**

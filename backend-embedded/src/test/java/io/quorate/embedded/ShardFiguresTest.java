@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.Quorate;
 import io.quorate.embedded.session.ClientSession;
 import io.quorate.embedded.session.Interference;
-import io.quorate.shard.ShardOptions;
 import io.quorate.shard.ShardOwner;
 import io.quorate.testing.Figures;
 import java.time.Duration;
@@ -25,7 +24,7 @@ class ShardFiguresTest {
 
     private final List<Quorate> clients = new ArrayList<>();
 
-    /** How many bodies run at the moment, and how many have begun. */
+    /** How many tasks run at the moment, and how many have begun. */
     private final AtomicInteger running = new AtomicInteger();
 
     private final AtomicInteger begun = new AtomicInteger();
@@ -53,10 +52,9 @@ class ShardFiguresTest {
     }
 
     private ShardOwner start(Quorate client, int shards, Duration returnGrace) {
-        ShardOwner owner = client.shardOwnerAsync(
-                "carts",
-                shards,
-                shard -> {
+        ShardOwner owner = ShardOwner.builder("carts", shards)
+                .returnGrace(returnGrace)
+                .asyncTask(shard -> {
                     CompletableFuture<Void> end = new CompletableFuture<>();
                     begun.incrementAndGet();
                     running.incrementAndGet();
@@ -65,8 +63,8 @@ class ShardFiguresTest {
                         end.complete(null);
                     });
                     return end;
-                },
-                ShardOptions.builder().returnGrace(returnGrace).build());
+                })
+                .build(client);
         owner.start();
         return owner;
     }
@@ -80,7 +78,7 @@ class ShardFiguresTest {
     }
 
     /**
-     * Waits until each member serves its share of all shards, and returns how many bodies have begun since the last
+     * Waits until each member serves its share of all shards, and returns how many tasks have begun since the last
      * call.
      */
     private int settled(List<ShardOwner> owners, int shards) {

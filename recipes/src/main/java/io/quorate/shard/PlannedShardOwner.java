@@ -1,7 +1,6 @@
 package io.quorate.shard;
 
 import static io.quorate.internal.Printable.printable;
-import static java.util.Objects.requireNonNull;
 
 import io.quorate.Bytes;
 import io.quorate.QuorateException;
@@ -10,8 +9,10 @@ import io.quorate.internal.EscapingLogger;
 import io.quorate.leader.LeaderElection;
 import io.quorate.recipe.PersistentTicket;
 import io.quorate.recipe.PersistentWatch;
+import io.quorate.recipe.Recipe;
 import io.quorate.recipe.RecipeContext;
-import io.quorate.recipe.SerialExecutor;
+import io.quorate.recipe.RecipeHost;
+import io.quorate.recipe.RecipeState;
 import io.quorate.recipe.Timer;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
@@ -25,122 +26,87 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Stands for the shards that the plan gives this instance, and hands over those that the plan gives to others.
+ * Competes for the shards that the plan gives this instance, and hands over those that the plan gives to others.
  *
- * <p>The flow writes all fields.
+ * <p>Only the serial executor writes the fields.
  */
-public final class PlannedShardOwner implements ShardOwner, PersistentWatch.Listener {
+final class PlannedShardOwner extends Recipe implements ShardOwner {
 
     private static final Logger log = EscapingLogger.of(PlannedShardOwner.class);
+    private static final String LABEL = "m";
 
-    private static final String MEMBER = "m";
-
-    private final RecipeContext context;
-    private final String name;
-    private final String what;
-    private final int shards;
+    private final ShardSettings settings;
     private final ShardKeys keys;
-    private final ShardOptions options;
-    private final BooleanSupplier isNeeded;
-    private final SerialExecutor serialExecutor;
-    private final PersistentWatch feed;
     private final ShardView view;
-    private final Planner planner;
+    private final PersistentWatch watch;
     private final PersistentTicket membership;
+    private final Planner planner;
     private final ShardFailures failures;
-    private final ServedShard.Context service;
-    private final Timer closeTimer;
+    private final ServedShard.OwnerParts parts;
+    private final Timer closeTimer = newTimer();
     private final ConcurrentSkipListMap<Integer, ServedShard> served = new ConcurrentSkipListMap<>();
-    private final CompletableFuture<Void> bodiesEnded = new CompletableFuture<>();
-    private final CompletableFuture<Void> closed = new CompletableFuture<>();
-    private Subscription registration = () -> {};
-    private Subscription sessionWatch = () -> {};
+    private final AtomicBoolean isStarted = new AtomicBoolean();
+    private final AtomicInteger forcedHandOvers = new AtomicInteger();
+    private final CompletableFuture<Void> tasksEnded = new CompletableFuture<>();
+    private final CompletableFuture<Void> entriesGone = new CompletableFuture<>();
+
+    private Subscription sessionState = () -> {};
     private @Nullable Session session;
     private long acknowledged;
     private boolean hasJoined;
+
+    /** Whether the owner is closed, and serves each shard until another instance waits for it. */
     private boolean isHandingOver;
+
     private boolean isLeavingAll;
-    private volatile int forced;
-    private volatile boolean started;
-    private volatile boolean closing;
 
     /** Whether the backend is there, but refuses to show the plan. */
     private volatile boolean isWatchRefused;
 
-    private volatile @Nullable QuorateException lastFailure;
-    private volatile @Nullable IllegalStateException misfit;
+    private volatile @Nullable QuorateException watchFailure;
 
-    private PlannedShardOwner(
-            RecipeContext context,
-            String name,
-            int shards,
-            ShardKeys keys,
-            ShardLoads loads,
-            Bodies bodies,
-            BooleanSupplier isNeeded,
-            ShardOptions options) {
-        if (shards < 1 || shards > MAX_SHARDS) {
-            throw new IllegalArgumentException(printable(
-                    "the number of shards of '" + name + "' must be 1 to " + MAX_SHARDS + ", but is " + shards));
-        }
-        this.context = context;
-        this.name = name;
-        this.what = "owner of shards of '" + name + "'";
-        this.shards = shards;
-        this.keys = keys;
-        this.options = options;
-        this.isNeeded = isNeeded;
-        this.serialExecutor = new SerialExecutor(what, Runnable::run);
-        this.feed = new PersistentWatch(context, serialExecutor, keys.root(), Watch.Scope.SUBTREE, this);
+    /** Set while the plan has another number of shards. */
+    private volatile @Nullable IllegalStateException mismatch;
+
+    PlannedShardOwner(RecipeHost host, String name, ShardSettings settings) {
+        super(host, "owner of shards of", name);
+        RecipeContext context = context();
+        Executor executor = serialExecutor();
+        this.settings = settings;
+        this.keys = ShardKeys.of(context, name);
         this.view = new ShardView(keys);
-        this.failures = new ShardFailures(
-                context, serialExecutor, name, options.failurePause(), view::unserved, this::announce);
-        this.service = new ServedShard.Context(
-                context, serialExecutor, bodies, this::newElection, failures, this::isConnected, this::leave);
+        this.watch = new PersistentWatch(context, executor, keys.root(), Watch.Scope.SUBTREE, new Updates());
+        this.failures =
+                new ShardFailures(context, executor, name, settings.failurePause(), view::unserved, this::announce);
         this.membership =
-                new PersistentTicket(context, serialExecutor, what, keys.members(), MEMBER, note(), this::planChanged);
-        this.planner = new Planner(context, name, shards, keys, view, loads, this::self, serialExecutor);
-        this.closeTimer = new Timer(context, serialExecutor);
-    }
-
-    /** Returns an owner whose bodies block. */
-    public static ShardOwner blocking(
-            RecipeContext context,
-            String name,
-            int shards,
-            ShardKeys keys,
-            ShardLoads loads,
-            Body body,
-            ShardOptions options) {
-        requireNonNull(body, "body");
-        Bodies bodies = Bodies.blocking(body);
-        return new PlannedShardOwner(context, name, shards, keys, loads, bodies, () -> false, options);
-    }
-
-    /** Returns an owner whose bodies do not block. */
-    public static ShardOwner async(
-            RecipeContext context,
-            String name,
-            int shards,
-            ShardKeys keys,
-            ShardLoads loads,
-            AsyncBody body,
-            ShardOptions options) {
-        requireNonNull(body, "body");
-        Bodies bodies = Bodies.async(body);
-        return new PlannedShardOwner(
-                context, name, shards, keys, loads, bodies, context.callbackExecutor()::isCurrent, options);
+                new PersistentTicket(context, executor, toString(), keys.members(), LABEL, note(), this::planChanged);
+        this.planner = new Planner(context, executor, name, settings.shards(), keys.plan(), view, this::self);
+        this.parts = new ServedShard.OwnerParts(
+                context.forParts(),
+                executor,
+                settings.task(),
+                failures,
+                this::isConnected,
+                this::leave,
+                forcedHandOvers::incrementAndGet);
     }
 
     private Bytes note() {
-        int weight = isHandingOver || isWatchRefused ? 0 : options.weight();
+        int weight = isHandingOver || isWatchRefused ? 0 : settings.weight();
         return ShardMember.note(
-                context.ownerName(), shards, weight, options.returnGrace(), acknowledged, failures.declined());
+                context().ownerName(),
+                settings.shards(),
+                weight,
+                settings.returnGrace(),
+                acknowledged,
+                failures.declined());
     }
 
     /** Writes the note of this member if it has changed. */
@@ -149,42 +115,49 @@ public final class PlannedShardOwner implements ShardOwner, PersistentWatch.List
     }
 
     @Override
-    public String name() {
-        return name;
-    }
-
-    @Override
     public void start() {
-        if (closing) {
-            context.ensureOpen();
-            throw new IllegalStateException(printable(what + " is closed; create another"));
+        ensureOpen();
+        if (isStarted.compareAndSet(false, true)) {
+            begin();
         }
-        serialExecutor.execute(() -> {
-            if (!started && !closing) {
-                started = true;
-                registration = context.onClose(this::endWithClient);
-                feed.connect();
-            }
-        });
     }
 
     @Override
-    public State state() {
-        IllegalStateException cause = misfit;
-        if (closed.isDone()) {
-            return new State.Closed(forced == 0);
+    protected void onStart() {
+        watch.connect();
+    }
+
+    @Override
+    protected RecipeState runningState() {
+        if (mismatch != null) {
+            return RecipeState.FAILED;
         }
-        if (cause != null) {
-            return new State.Failed(cause);
+        if (isJoining()) {
+            return RecipeState.JOINING;
         }
-        if (!started) {
-            return new State.Idle();
-        }
-        if (membership.ticket() == null || isWatchRefused) {
-            return new State.Joining(membership.lastFailure().or(() -> Optional.ofNullable(lastFailure)));
-        }
-        SortedMap<Integer, Throwable> causes = failures.causes();
-        return causes.isEmpty() ? new State.Serving(forced) : new State.Degraded(forced, causes);
+        return failures().isEmpty() ? RecipeState.ACTIVE : RecipeState.DEGRADED;
+    }
+
+    private boolean isJoining() {
+        return membership.ticket() == null || isWatchRefused;
+    }
+
+    @Override
+    public Optional<Throwable> lastFailure() {
+        return Optional.<Throwable>ofNullable(mismatch)
+                .or(() -> isJoining()
+                        ? membership.lastFailure().or(() -> Optional.ofNullable(watchFailure))
+                        : failures().values().stream().findFirst());
+    }
+
+    @Override
+    public SortedMap<Integer, Throwable> failures() {
+        return failures.causes();
+    }
+
+    @Override
+    public int forcedHandOvers() {
+        return forcedHandOvers.get();
     }
 
     @Override
@@ -206,30 +179,6 @@ public final class PlannedShardOwner implements ShardOwner, PersistentWatch.List
 
     // ---- following the plan
 
-    @Override
-    public void onBatch(WatchBatch batch) {
-        lastFailure = null;
-        boolean changed = view.apply(batch);
-        if (isLeavingAll) {
-            return;
-        }
-        if (isWatchRefused) {
-            isWatchRefused = false;
-            announce();
-        }
-        view.plan().ifPresent(plan -> checkFit(plan.shards()));
-        if (!hasJoined) {
-            hasJoined = true;
-            membership.join();
-        }
-        if (changed) {
-            planChanged();
-        } else {
-            handOver();
-            planner.ownerChanged();
-        }
-    }
-
     private void planChanged() {
         // An owner that leaves may join the others again with a new session, and then takes no shard.
         if (!isLeavingAll) {
@@ -242,7 +191,7 @@ public final class PlannedShardOwner implements ShardOwner, PersistentWatch.List
 
     /** Shows later members with the same name that this one is alive, see {@link Succession}. */
     private void acknowledgeNamesakes() {
-        String own = context.ownerName();
+        String own = context().ownerName();
         for (ShardMember member : view.members()) {
             if (self() != 0
                     && member.joined() > Math.max(self(), acknowledged)
@@ -255,27 +204,24 @@ public final class PlannedShardOwner implements ShardOwner, PersistentWatch.List
 
     /** An instance with another number of shards serves none. It stays a member, so that it can succeed the others. */
     private void checkFit(int planned) {
-        if (planned == shards) {
-            misfit = null;
-        } else if (misfit == null) {
-            IllegalStateException cause = new IllegalStateException(printable("'" + name + "' has " + planned
-                    + " shards, but this instance is configured with " + shards + "; configure it with " + planned
+        if (planned == settings.shards()) {
+            mismatch = null;
+        } else if (mismatch == null) {
+            IllegalStateException cause = new IllegalStateException(printable("'" + name() + "' has " + planned
+                    + " shards, but this instance is configured with " + settings.shards() + "; configure it with "
+                    + planned
                     + ", or stop all instances with " + planned + " to change the number"));
             log.error("This instance serves no shards: {}", cause.getMessage());
-            misfit = cause;
+            mismatch = cause;
             served.values().forEach(this::leave);
         }
     }
 
-    /** Stands for the shards of this instance, and hands over all others. */
+    /** Competes for the shards of this instance, and hands over all others. */
     private void followPlan() {
         mine().ifPresent(slot -> {
             for (int index : slot.owned()) {
-                served.computeIfAbsent(index, missing -> {
-                    ServedShard shard = new ServedShard(index, service);
-                    shard.start();
-                    return shard;
-                });
+                served.computeIfAbsent(index, this::compete);
             }
             handOver();
         });
@@ -284,13 +230,13 @@ public final class PlannedShardOwner implements ShardOwner, PersistentWatch.List
     /** Returns what the plan gives to this instance; empty if it does not know the instance yet. */
     private Optional<Plan.Slot> mine() {
         Session current = session;
-        return current == null || current.state().isTerminal() || misfit != null
+        return current == null || current.state().isTerminal() || mismatch != null
                 ? Optional.empty()
                 : view.plan().flatMap(plan -> plan.slotOf(self()));
     }
 
     /**
-     * Hands over the shards that the plan gives to others. An owner waits until the next one stands behind it, so that
+     * Hands over the shards that the plan gives to others. An owner waits until the next one is in the queue, so that
      * the shard is not left alone.
      */
     private void handOver() {
@@ -301,68 +247,69 @@ public final class PlannedShardOwner implements ShardOwner, PersistentWatch.List
                     leave(shard);
                 }
             });
-            if (closing && planned.isEmpty() && served.isEmpty()) {
+            if (isHandingOver && planned.isEmpty() && served.isEmpty()) {
                 leaveAll();
             }
         });
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // Only tasks of the flow write it.
     private void leave(ServedShard shard) {
-        if (shard.isLeaving()) {
-            return;
+        if (!shard.isLeaving()) {
+            var unused = shard.leave().thenRunAsync(() -> left(shard), serialExecutor());
         }
-        shard.leave()
-                .whenComplete((done, failure) -> serialExecutor.execute(() -> {
-                    served.remove(shard.index(), shard);
-                    shard.left();
-                    if (shard.wasForced()) {
-                        forced++;
-                    }
-                    if (isLeavingAll) {
-                        finishIfAllLeft();
-                    } else {
-                        // It may have come back meanwhile.
-                        followPlan();
-                    }
-                }));
     }
 
-    private LeaderElection.Builder newElection(int index) {
-        LeaderElection.Builder election = LeaderElection.builder(name)
-                .partOf("shard " + index + " of", keys.owners(index))
-                .closeTimeout(options.closeGrace());
-        options.address().ifPresent(election::address);
-        return election;
-    }
-
-    // ---- the end
-
-    @Override
-    public CompletableFuture<Void> closeAsync() {
-        if (!closing) {
-            closing = true;
-            serialExecutor.execute(this::beginToLeave);
-        }
-        return closed.copy();
-    }
-
-    private void beginToLeave() {
+    private void left(ServedShard shard) {
+        served.remove(shard.index(), shard);
+        shard.left();
         if (isLeavingAll) {
             finishIfAllLeft();
-            return;
+        } else {
+            // The plan may have returned the shard meanwhile.
+            followPlan();
         }
-        boolean othersTakeOver = feed.isConnected()
-                && options.returnGrace().isZero()
-                && view.members().stream()
-                        .anyMatch(member -> member.joined() != self() && member.weight() > 0 && member.fits(shards));
-        if (othersTakeOver && !served.isEmpty()) {
+    }
+
+    private ServedShard compete(int index) {
+        LeaderElection.Builder election = LeaderElection.builder(name())
+                .partOf("shard " + index + " of", keys.owners(index))
+                .closeTimeout(settings.closeTimeout());
+        settings.address().ifPresent(election::address);
+        ServedShard shard = new ServedShard(index, election, parts);
+        shard.start();
+        return shard;
+    }
+
+    // ---- closing
+
+    @Override
+    protected CompletableFuture<?> onClose() {
+        if (!served.isEmpty() && othersCanTakeOver()) {
             isHandingOver = true;
             announce();
-            closeTimer.set(options.closeGrace(), this::leaveAll);
+            closeTimer.set(settings.closeTimeout(), this::leaveAll);
         } else {
             leaveAll();
         }
+        return entriesGone;
+    }
+
+    private boolean othersCanTakeOver() {
+        return watch.isConnected()
+                && settings.returnGrace().isZero()
+                && view.members().stream()
+                        .anyMatch(member ->
+                                member.joined() != self() && member.weight() > 0 && member.fits(settings.shards()));
+    }
+
+    @Override
+    protected CompletableFuture<?> whenStopped() {
+        return tasksEnded;
+    }
+
+    @Override
+    protected boolean mayWaitInClose() {
+        return super.mayWaitInClose() && served.values().stream().noneMatch(ServedShard::isOnTaskThread);
     }
 
     private void leaveAll() {
@@ -371,50 +318,20 @@ public final class PlannedShardOwner implements ShardOwner, PersistentWatch.List
         }
         isLeavingAll = true;
         planner.close();
-        closeTimer.cancel();
         failures.close();
-        sessionWatch.close();
+        sessionState.close();
         served.values().forEach(this::leave);
-        CompletableFuture.allOf(served.values().stream().map(ServedShard::ended).toArray(CompletableFuture<?>[]::new))
-                .whenComplete((done, failure) -> bodiesEnded.complete(null));
+        var unused = CompletableFuture.allOf(
+                        served.values().stream().map(ServedShard::whenStopped).toArray(CompletableFuture<?>[]::new))
+                .thenAccept(tasksEnded::complete);
         finishIfAllLeft();
     }
 
     private void finishIfAllLeft() {
         if (served.isEmpty()) {
-            feed.close();
-            membership.close().whenComplete((done, failure) -> {
-                if (closing) {
-                    registration.close();
-                    closed.complete(null);
-                }
-            });
+            watch.close();
+            var unused = membership.close().thenAccept(entriesGone::complete);
         }
-    }
-
-    private CompletableFuture<Void> endWithClient() {
-        closeAsync();
-        return bodiesEnded.copy();
-    }
-
-    @Override
-    public void close() {
-        closeAsync();
-        if (!context.mayBlock()
-                || isNeeded.getAsBoolean()
-                || served.values().stream().anyMatch(ServedShard::isOnBody)) {
-            return;
-        }
-        try {
-            context.awaitForever(() -> bodiesEnded.copy());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    @Override
-    public String toString() {
-        return printable(what);
     }
 
     // ---- the connection
@@ -424,33 +341,63 @@ public final class PlannedShardOwner implements ShardOwner, PersistentWatch.List
         return current != null && current.state() == SessionState.CONNECTED;
     }
 
-    /** Leaves all shards when the session ends. The plan, and even the number of shards, may change before the next. */
-    @Override
-    public void onSession(Session next) {
-        if (next == session || isLeavingAll) {
-            return;
-        }
-        session = next;
-        sessionWatch.close();
-        sessionWatch = next.onState(state -> {
-            if (state.isTerminal()) {
-                serialExecutor.execute(() -> served.values().forEach(this::leave));
+    /** Applies the updates of the watch, on the serial executor. */
+    private final class Updates implements PersistentWatch.Listener {
+
+        @Override
+        public void onBatch(WatchBatch batch) {
+            watchFailure = null;
+            boolean changed = view.apply(batch);
+            if (isLeavingAll) {
+                return;
             }
-        });
-    }
-
-    @Override
-    public void onUnavailable(QuorateException cause) {
-        lastFailure = cause;
-        if (hasJoined && isConnected()) {
-            // This member would not notice the shards that the plan gives it.
-            isWatchRefused = true;
-            announce();
+            if (isWatchRefused) {
+                isWatchRefused = false;
+                announce();
+            }
+            view.plan().ifPresent(plan -> checkFit(plan.shards()));
+            if (!hasJoined) {
+                hasJoined = true;
+                membership.join();
+            }
+            if (changed) {
+                planChanged();
+            } else {
+                handOver();
+                planner.ownerChanged();
+            }
         }
-    }
 
-    @Override
-    public void onClosed(QuorateException cause) {
-        closeAsync();
+        /**
+         * Leaves all shards when the session ends. The plan, and even the number of shards, may change before the next.
+         */
+        @Override
+        public void onSession(Session next) {
+            if (next == session || isLeavingAll) {
+                return;
+            }
+            session = next;
+            sessionState.close();
+            sessionState = next.onState(state -> {
+                if (state.isTerminal()) {
+                    serialExecutor().execute(() -> served.values().forEach(PlannedShardOwner.this::leave));
+                }
+            });
+        }
+
+        @Override
+        public void onUnavailable(QuorateException cause) {
+            watchFailure = cause;
+            if (hasJoined && isConnected()) {
+                // This member would not notice the shards that the plan gives it.
+                isWatchRefused = true;
+                announce();
+            }
+        }
+
+        @Override
+        public void onClosed(QuorateException cause) {
+            var unused = closeAsync();
+        }
     }
 }

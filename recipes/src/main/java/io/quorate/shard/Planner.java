@@ -4,6 +4,7 @@ import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.CommitFailedException;
 import io.quorate.Entry;
+import io.quorate.Key;
 import io.quorate.SessionId;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.recipe.Failures;
@@ -55,7 +56,7 @@ final class Planner {
     private final RecipeContext context;
     private final String name;
     private final int shards;
-    private final ShardKeys keys;
+    private final Key planKey;
     private final ShardView view;
     private final ShardLoads loads;
     private final LongSupplier self;
@@ -83,19 +84,18 @@ final class Planner {
      */
     Planner(
             RecipeContext context,
+            Executor serialExecutor,
             String name,
             int shards,
-            ShardKeys keys,
+            Key planKey,
             ShardView view,
-            ShardLoads loads,
-            LongSupplier self,
-            Executor serialExecutor) {
+            LongSupplier self) {
         this.context = context;
         this.name = name;
         this.shards = shards;
-        this.keys = keys;
+        this.planKey = planKey;
         this.view = view;
-        this.loads = loads;
+        this.loads = context.shared(ShardLoads.class, client -> new ShardLoads());
         this.self = self;
         this.serialExecutor = serialExecutor;
         this.timer = new Timer(context, serialExecutor);
@@ -236,14 +236,15 @@ final class Planner {
         return false;
     }
 
+    /** Replaces the entry that the watch has shown. {@link RecipeContext#update} would read it first. */
     private void commit(Plan next) {
         Bytes value = reservations.withRemainingTimes(next).format();
         Commit commit = view.planEntry()
                 .map(read -> Commit.builder().update(read, value))
-                .orElseGet(() -> Commit.builder().create(keys.plan(), value))
+                .orElseGet(() -> Commit.builder().create(planKey, value))
                 .build();
         isCommitting = true;
-        context.call(session -> session.commit(commit))
+        var unused = context.call(session -> session.commit(commit))
                 .whenComplete((result, failure) -> serialExecutor.execute(() -> {
                     isCommitting = false;
                     if (isClosed || failure == null || Failures.of(failure) instanceof CommitFailedException) {

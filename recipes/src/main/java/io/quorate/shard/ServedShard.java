@@ -5,7 +5,6 @@ import io.quorate.leader.LeaderElection;
 import io.quorate.leader.Leadership;
 import io.quorate.lease.Lease;
 import io.quorate.recipe.RecipeContext;
-import io.quorate.recipe.RecipeState;
 import io.quorate.recipe.Timer;
 import java.time.Duration;
 import java.util.Optional;
@@ -16,161 +15,190 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A shard that this instance stands for, from the plan that gives it the shard to the end of the hand-over. Reports the
- * failures of its bodies and claims.
+ * A shard that this instance competes for, from the plan that gives it the shard to the end of the hand-over. Reports
+ * the failures of its tasks and claims.
  *
- * <p>Confined to the flow of the owner, except for {@link #owned()} and {@link #isOnBody()}.
+ * <p>Confined to the serial executor of the owner, except for {@link #owned()} and {@link #isOnTaskThread()}.
  */
 final class ServedShard {
 
-    /** A body that still runs so long after its stop signal may hang. Its election would wait for it for ever. */
+    /** A task that still runs so long after the loss of its shard may hang. Another instance then gets the shard. */
     private static final Duration OVERDUE = Duration.ofSeconds(1);
 
     /** The pause after an election has given up, for example because access was denied. */
     private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
 
     private final int index;
-    private final Context service;
+    private final OwnerParts owner;
     private final LeaderElection election;
-    private final Timer timer;
-    private boolean leaving;
-    private boolean isBlocking;
-    private @Nullable ShardTerm running;
-    private volatile @Nullable ShardTerm current;
-    private volatile @Nullable Thread thread;
+    private final Timer overdueTimer;
+    private final Timer retryTimer;
+    private boolean isLeaving;
 
-    /** Prepares the election for a shard. */
-    interface Elections {
-        LeaderElection.Builder create(int index);
+    /** The run whose task this shard still waits for. */
+    private @Nullable Run running;
+
+    private volatile @Nullable Run latest;
+
+    /**
+     * The parts of an owner that all its shards use.
+     *
+     * @param context the context for the elections
+     * @param isConnected returns whether the backend is there, so that a failed claim is a refusal
+     * @param replace leaves a shard, and competes for it again if the plan still says so
+     * @param onForced called for each task that had not ended when its shard was released
+     */
+    record OwnerParts(
+            RecipeContext context,
+            Executor serialExecutor,
+            ShardTask task,
+            ShardFailures failures,
+            BooleanSupplier isConnected,
+            Consumer<ServedShard> replace,
+            Runnable onForced) {}
+
+    /** One run of the user's task. */
+    final class Run {
+
+        private final Shard shard;
+        private volatile @Nullable Thread thread = Thread.currentThread();
+        private boolean isOverdue;
+
+        private Run(Shard shard) {
+            this.shard = shard;
+        }
+
+        Shard shard() {
+            return shard;
+        }
+
+        /** Reports the end of the task, before the election learns of it. Any thread may call it. */
+        void end(@Nullable Throwable failure) {
+            boolean byItself = !shard.shouldStop();
+            thread = null;
+            owner.serialExecutor().execute(() -> ended(this, byItself, failure));
+        }
     }
 
     /**
-     * The parts that all shards of an owner share.
+     * Creates a shard that {@link #start()} competes for.
      *
-     * @param isConnected returns whether the backend is there, so that a failed claim is a refusal
-     * @param replace leaves a shard, and stands for it again if the plan still says so
+     * @param election has everything but a task
      */
-    record Context(
-            RecipeContext context,
-            Executor serialExecutor,
-            Bodies bodies,
-            Elections elections,
-            ShardFailures failures,
-            BooleanSupplier isConnected,
-            Consumer<ServedShard> replace) {}
-
-    ServedShard(int index, Context service) {
+    ServedShard(int index, LeaderElection.Builder election, OwnerParts owner) {
         this.index = index;
-        this.service = service;
-        this.timer = new Timer(service.context(), service.serialExecutor());
-        this.election = service.bodies()
-                .addTo(service.elections().create(index), this::began, this::ended)
-                .build(service.context().forParts());
-    }
-
-    /** Called on the thread of a task before it runs. */
-    private ShardTerm began(Leadership term) {
-        ShardTerm shard = new ShardTerm(term, index);
-        current = shard;
-        thread = Thread.currentThread();
-        service.serialExecutor().execute(() -> {
-            running = shard;
-            isBlocking = false;
-            service.failures().began(index);
-        });
-        term.onStop(() -> stopping(shard));
-        term.onLost(cause -> stopping(shard));
-        return shard;
-    }
-
-    private void stopping(ShardTerm shard) {
-        service.serialExecutor().execute(() -> {
-            if (running == shard && (!leaving || shard.state() == Lease.State.LOST)) {
-                timer.set(OVERDUE, () -> overdue(shard));
-            }
-        });
-    }
-
-    private void ended(ShardTerm shard, @Nullable Throwable failure) {
-        boolean byItself = !shard.shouldStop();
-        thread = null;
-        service.serialExecutor().execute(() -> {
-            running = null;
-            service.failures().ended(index);
-            timer.cancel();
-            if (byItself && failure != null) {
-                service.failures().failed(index, failure);
-            } else if (byItself || isBlocking) {
-                service.failures().forget(index);
-            }
-        });
-    }
-
-    private void overdue(ShardTerm shard) {
-        if (shard.state() == Lease.State.LOST) {
-            isBlocking = true;
-            String message = "the body of shard " + index + " still runs, although its ownership was lost";
-            service.failures().blocked(index, new IllegalStateException(message));
-        }
-        service.replace().accept(this);
+        this.owner = owner;
+        this.overdueTimer = new Timer(owner.context(), owner.serialExecutor());
+        this.retryTimer = new Timer(owner.context(), owner.serialExecutor());
+        owner.task().addTo(election, this::begin);
+        this.election = election.build(owner.context());
     }
 
     int index() {
         return index;
     }
 
-    /** Stands for the shard. */
+    /** Competes for the shard. */
     void start() {
-        election.onRetry(cause -> service.serialExecutor().execute(() -> refused(cause)));
-        election.onFailed(cause -> service.serialExecutor().execute(() -> refused(cause)));
+        election.onRetry(cause -> owner.serialExecutor().execute(() -> claimFailed(cause)));
+        election.onFailed(cause -> owner.serialExecutor().execute(() -> electionFailed(cause)));
         election.start();
     }
 
-    private void refused(QuorateException cause) {
-        if (leaving) {
-            return;
+    private void claimFailed(QuorateException cause) {
+        if (!isLeaving && owner.isConnected().getAsBoolean()) {
+            owner.failures().failed(index, cause);
         }
-        if (election.state() == RecipeState.FAILED) {
-            service.failures().blocked(index, cause);
-            timer.set(RETRY_DELAY, () -> service.replace().accept(this));
-        } else if (service.isConnected().getAsBoolean()) {
-            service.failures().failed(index, cause);
+    }
+
+    private void electionFailed(QuorateException cause) {
+        if (!isLeaving) {
+            owner.failures().blocked(index, cause);
+            retryTimer.set(RETRY_DELAY, () -> owner.replace().accept(this));
+        }
+    }
+
+    // ---- runs
+
+    /** Called on the thread of a task before it runs. */
+    private Run begin(Leadership term) {
+        Run run = new Run(new ShardTerm(term, index));
+        latest = run;
+        owner.serialExecutor().execute(() -> began(run));
+        term.onLost(cause -> owner.serialExecutor().execute(() -> lost(run)));
+        return run;
+    }
+
+    private void began(Run run) {
+        stopWaitingForTask();
+        running = run;
+        owner.failures().began(index);
+    }
+
+    private void lost(Run run) {
+        if (run == running && run.shard.state() == Lease.State.LOST) {
+            overdueTimer.set(OVERDUE, () -> {
+                run.isOverdue = true;
+                String message = "the task of shard " + index + " still runs, although its ownership was lost";
+                owner.failures().blocked(index, new IllegalStateException(message));
+            });
+        }
+    }
+
+    private void ended(Run run, boolean byItself, @Nullable Throwable failure) {
+        if (run == running) {
+            running = null;
+            overdueTimer.cancel();
+            owner.failures().ended(index);
+        }
+        if (byItself && failure != null) {
+            owner.failures().failed(index, failure);
+        } else if (byItself || (run.isOverdue && run == latest)) {
+            owner.failures().forget(index);
+        }
+    }
+
+    /** Called when the election has moved on. It has abandoned a task that still runs. */
+    private void stopWaitingForTask() {
+        overdueTimer.cancel();
+        if (running != null) {
+            running = null;
+            owner.onForced().run();
         }
     }
 
     /** Returns the shard if this instance owns it at this moment. */
     Optional<Shard> owned() {
-        return Optional.<Shard>ofNullable(current).filter(Shard::isHeld);
+        return Optional.ofNullable(latest).map(Run::shard).filter(Shard::isHeld);
     }
 
-    /** Returns whether the calling thread runs the body. */
-    boolean isOnBody() {
-        return thread == Thread.currentThread();
+    /** Returns whether the calling thread has begun a task that still runs. */
+    boolean isOnTaskThread() {
+        Run run = latest;
+        return run != null && run.thread == Thread.currentThread();
     }
+
+    // ---- leaving
 
     boolean isLeaving() {
-        return leaving;
+        return isLeaving;
     }
 
-    /** Stops the body and hands the shard over. The future completes once the next owner can have it. */
+    /** Stops the task and hands the shard over. The future completes once the next owner can have it. */
     CompletableFuture<Void> leave() {
-        leaving = true;
+        isLeaving = true;
         return election.closeAsync();
+    }
+
+    /** Returns a future of the end of the task, which does not wait for the backend. Called after {@link #leave()}. */
+    CompletableFuture<?> whenStopped() {
+        return election.stopAsync();
     }
 
     /** Called when the future of {@link #leave()} has completed. */
     void left() {
-        timer.cancel();
-        service.failures().left(index);
-    }
-
-    /** Returns a future of the end of the body, which does not wait for the backend. Called after {@link #leave()}. */
-    CompletableFuture<?> ended() {
-        return election.stopAsync();
-    }
-
-    /** Returns whether the shard was handed over although its body had not ended. */
-    boolean wasForced() {
-        return !election.stopAsync().getNow(true);
+        retryTimer.cancel();
+        stopWaitingForTask();
+        owner.failures().left(index);
     }
 }

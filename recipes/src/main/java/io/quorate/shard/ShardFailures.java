@@ -36,7 +36,7 @@ final class ShardFailures {
     /** The longest pause, as a multiple of the first. */
     private static final int LONGEST_PAUSE = 16;
 
-    /** A body that has run for so long counts as working. */
+    /** A task that has run for so long counts as working. */
     private static final Duration RECOVERY = Duration.ofSeconds(1);
 
     /** Failures that are further apart are not in a row. A probation lasts as long. */
@@ -121,7 +121,7 @@ final class ShardFailures {
         return failure != null && failure.isDeclined;
     }
 
-    /** Called when a body begins. */
+    /** Called when a task begins. */
     void began(int shard) {
         runningSince.put(shard, ticker.nanos());
         Failure failure = failures.get(shard);
@@ -139,7 +139,7 @@ final class ShardFailures {
         runningSince.remove(shard);
     }
 
-    /** Called when a body or a claim has failed. */
+    /** Called when a task or a claim has failed. */
     void failed(int shard, Throwable cause) {
         record(shard, cause, isOnProbation());
     }
@@ -149,7 +149,7 @@ final class ShardFailures {
         record(shard, cause, true);
     }
 
-    /** Called when a body has returned by itself, or no longer blocks its shard. */
+    /** Called when a task has returned by itself, or no longer blocks its shard. */
     void forget(int shard) {
         Failure failure = failures.remove(shard);
         if (failure != null) {
@@ -158,7 +158,7 @@ final class ShardFailures {
         }
     }
 
-    /** Called when this instance no longer stands for a shard. */
+    /** Called when this instance no longer competes for a shard. */
     void left(int shard) {
         ended(shard);
         Failure failure = failures.get(shard);
@@ -259,7 +259,7 @@ final class ShardFailures {
                 latest.put(shard, failure.cause);
             }
         });
-        causes = latest;
+        causes = Collections.unmodifiableSortedMap(latest);
         onChange.run();
     }
 }

@@ -1,14 +1,15 @@
 package io.quorate.shard;
 
 import io.quorate.Key;
+import io.quorate.recipe.RecipeContext;
 
-/** Where the data of a service with shards is. */
-public final class ShardKeys {
+/** The keys of a service with shards. */
+final class ShardKeys {
 
     private static final String OWNERS = "owners";
 
     /** The longest path from the root to a queue of tickets. */
-    public static final String LONGEST_PATH = "/" + OWNERS + "/" + (ShardOwner.MAX_SHARDS - 1);
+    private static final String LONGEST_PATH = "/" + OWNERS + "/" + (ShardOwner.MAX_SHARDS - 1);
 
     private final Key root;
     private final Key plan;
@@ -16,15 +17,19 @@ public final class ShardKeys {
     private final Key owners;
 
     /** Creates the keys below a root. */
-    public ShardKeys(Key root) {
+    ShardKeys(Key root) {
         this.root = root;
         this.plan = root.child("plan");
         this.members = root.child("members");
         this.owners = root.child(OWNERS);
     }
 
+    static ShardKeys of(RecipeContext context, String name) {
+        return new ShardKeys(context.key(ShardOwner.ROOT, name, LONGEST_PATH));
+    }
+
     /** Returns the key above all others. */
-    public Key root() {
+    Key root() {
         return root;
     }
 

@@ -15,14 +15,11 @@ import org.jspecify.annotations.Nullable;
  * The plans of all services in which one client takes part. A planner uses them to prefer the instances that have few
  * shards of other services. They are only a hint, and may be out of date. Thread-safe.
  */
-public final class ShardLoads {
+final class ShardLoads {
 
     private final Map<String, List<Load>> services = new ConcurrentHashMap<>();
 
     private record Load(String name, @Nullable SessionId session, int shards) {}
-
-    /** Creates it without services. */
-    public ShardLoads() {}
 
     /** Records the latest plan of a service. */
     void put(String service, Plan plan, List<ShardMember> members) {

@@ -8,13 +8,12 @@ import java.util.List;
 import java.util.Optional;
 
 /** Computes which instance owns which shard. */
-public final class ShardMapProjection implements Projection<ShardMap> {
+final class ShardMapProjection implements Projection<ShardMap> {
 
     private final ShardView view;
     private ShardMap latest = empty();
 
-    /** Creates a projection of a service that was never started. */
-    public ShardMapProjection(ShardKeys keys) {
+    ShardMapProjection(ShardKeys keys) {
         this.view = new ShardView(keys);
     }
 

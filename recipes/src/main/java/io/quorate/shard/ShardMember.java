@@ -32,6 +32,8 @@ record ShardMember(
         long acknowledged,
         Set<Integer> declined) {
 
+    static final int MAX_WEIGHT = 1_000;
+
     /** A release that changes the format of the plan must change this as well, see {@link #isUnderstood}. */
     private static final String HEADING = "quorate shard member 1";
 
@@ -62,7 +64,7 @@ record ShardMember(
                 ticket.owner(),
                 fields.find("name").orElse(""),
                 (int) number(fields, "shards"),
-                (int) Math.min(number(fields, "weight"), ShardOptions.MAX_WEIGHT),
+                (int) Math.min(number(fields, "weight"), MAX_WEIGHT),
                 Duration.ofMillis(number(fields, "returnGraceMillis")),
                 // Releases that do not state their number of shards do not acknowledge either.
                 fields.find("shards").isPresent() ? number(fields, "acknowledged") : Long.MAX_VALUE,

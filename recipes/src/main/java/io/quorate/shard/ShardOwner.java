@@ -1,14 +1,26 @@
 package io.quorate.shard;
 
-import io.quorate.QuorateException;
-import io.quorate.internal.Printable;
-import java.util.Collections;
+import static io.quorate.internal.Printable.printable;
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.InvalidKeyException;
+import io.quorate.Key;
+import io.quorate.SessionClosedException;
+import io.quorate.Watcher;
+import io.quorate.internal.Durations;
+import io.quorate.leader.LeaderElection;
+import io.quorate.lease.AsyncLeaseTask;
+import io.quorate.lease.LeaseTask;
+import io.quorate.recipe.Projection;
+import io.quorate.recipe.RecipeHandle;
+import io.quorate.recipe.RecipeHost;
+import io.quorate.recipe.RecipeState;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves a fair share of the shards of a service, on every instance of that service.
@@ -18,58 +30,68 @@ import java.util.concurrent.CompletionStage;
  * The plan excludes no one: each shard has a queue of its own, and only the first instance in that queue owns the
  * shard.
  *
- * <p>In a planned hand-over, the body of the old owner ends before that of the new one begins. If a body ends by
- * itself, it starts again on the same instance. If it throws an exception, it does so with increasing delays, and after
- * five failures in a row another instance gets the shard, see {@link State.Degraded}. Other shards are not affected.
+ * <p>In a planned hand-over, the task of the old owner ends before that of the new one begins. If a task ends by
+ * itself, it starts again on the same instance. If it throws an exception, it does so with increasing delays. After
+ * five failures in a row, the instance leaves the shard to the others for the {@linkplain Builder#failurePause failure
+ * pause}. If the shard fails on them too, the last one keeps trying. Other shards are not affected.
+ *
+ * <p>Two states need attention, and {@link #lastFailure()} gives their reason:
+ *
+ * <ul>
+ *   <li>{@link RecipeState#DEGRADED}: the instance cannot serve some shards, see {@link #failures()}.
+ *   <li>{@link RecipeState#FAILED}: the instance serves no shards, because the service has another number of them. It
+ *       takes over once all instances with that number have been gone for a session timeout, and their return graces
+ *       have passed.
+ * </ul>
  *
  * <p>Safe for use by many threads.
  */
-public interface ShardOwner extends AutoCloseable {
+public interface ShardOwner extends RecipeHandle {
+
+    /** The key above all services with shards. */
+    Key ROOT = Key.of("/shards");
 
     /** The most shards that a service can have. */
     int MAX_SHARDS = 4096;
 
-    /** Serves one shard. */
-    @FunctionalInterface
-    interface Body {
-
-        /**
-         * Serves a shard on a thread of its own until it should stop.
-         *
-         * <p>The thread is interrupted when the shard is to be handed over, or before its proof ends.
-         * {@link Shard#shouldStop()} says the same. The next owner waits for the end of this method, but not longer
-         * than {@link ShardOptions#closeGrace()}.
-         *
-         * @throws Exception if the shard cannot be served; the body then starts again
-         */
-        void serve(Shard shard) throws Exception;
+    /**
+     * Returns a builder for an owner of shards of the service with the given name.
+     *
+     * @param shards the number of shards, 1 to {@value #MAX_SHARDS}. All running instances must have the same
+     * @throws IllegalArgumentException if the number of shards is out of its range
+     */
+    static Builder builder(String name, int shards) {
+        return new Builder(name, shards);
     }
-
-    /** Serves one shard without a thread of its own. */
-    @FunctionalInterface
-    interface AsyncBody {
-
-        /**
-         * Begins to serve a shard; called on the callback executor of the client, and must not block there.
-         * {@link Shard#onStop} reports when it should come to an end.
-         *
-         * @return completes when the shard is no longer served
-         */
-        CompletionStage<?> serve(Shard shard);
-    }
-
-    /** Returns the name of the service. */
-    String name();
 
     /**
-     * Takes part from now on. Returns without waiting; further calls have no effect.
+     * Watches which instance owns which shard of a service, for callers of that service.
      *
-     * @throws IllegalStateException if it is closed
+     * @throws SessionClosedException if the client is closed
+     */
+    static Watcher<ShardMap> watch(RecipeHost host, String name) {
+        ShardKeys keys = ShardKeys.of(host.context(), name);
+        return host.context().watch("shards", name, keys.root(), new ShardMapProjection(keys));
+    }
+
+    /**
+     * Watches the owners of the shards of all services, by their names. For tools.
+     *
+     * @throws SessionClosedException if the client is closed
+     */
+    static Watcher<SortedMap<String, ShardMap>> watchAll(RecipeHost host) {
+        Projection<SortedMap<String, ShardMap>> all =
+                Projection.byName(ROOT, service -> new ShardMapProjection(new ShardKeys(service)));
+        return host.context().watch("all shards", ROOT.toString(), ROOT, all);
+    }
+
+    /**
+     * Joins the other instances. Returns without waiting; further calls have no effect.
+     *
+     * @throws SessionClosedException if the client is closed
+     * @throws IllegalStateException if only the owner is closed
      */
     void start();
-
-    /** Returns what this instance does. */
-    State state();
 
     /**
      * Returns the shards that this instance owns at this moment, by a proof that {@link Shard#isHeld()} describes, in
@@ -86,76 +108,139 @@ public interface ShardOwner extends AutoCloseable {
     Optional<Shard> shard(int index);
 
     /**
+     * Returns the last failure of each shard that this instance cannot serve at present, by its number: its task fails
+     * or hangs, or the backend refuses the claim. The map does not change.
+     */
+    SortedMap<Integer, Throwable> failures();
+
+    /** Returns how often this instance has released a shard whose task did not end within the close timeout. */
+    int forcedHandOvers();
+
+    /**
      * Hands over all shards and takes no further part. Idempotent.
      *
      * <p>Other instances take the shards over one by one, while the rest is still served; but if this instance has a
-     * {@link ShardOptions#returnGrace()}, the shards wait for its return. After {@link ShardOptions#closeGrace()}, it
-     * gives up the remaining shards. The future completes once others can own all shards; it never fails.
+     * {@linkplain Builder#returnGrace return grace}, the shards wait for its return. After the
+     * {@linkplain Builder#closeTimeout close timeout}, it gives up the remaining shards. The future completes once
+     * others can own all shards; it never fails.
      */
+    @Override
     CompletableFuture<Void> closeAsync();
 
     /**
-     * Closes as {@link #closeAsync()} does and waits until all bodies have ended. A call by a body, on an event loop,
-     * or by an interrupted thread does not wait, nor does one in a callback if the bodies are asynchronous.
+     * Collects the settings of an owner. A setter throws {@link IllegalArgumentException} if its value is out of range.
+     * Reusable, but not safe for use by many threads.
      */
-    @Override
-    void close();
+    final class Builder {
 
-    /** The part that an instance takes in the service. */
-    sealed interface State {
+        private static final Duration MAX_TIME = Duration.ofDays(1);
 
-        /** It was not started. */
-        record Idle() implements State {}
+        private final String name;
+        private final int shards;
+        private @Nullable ShardTask task;
+        private Optional<String> address = Optional.empty();
+        private int weight = 1;
+        private Duration returnGrace = Duration.ZERO;
+        private Duration closeTimeout = Duration.ofSeconds(10);
+        private Duration failurePause = Duration.ofSeconds(30);
 
-        /**
-         * It is about to join the other instances.
-         *
-         * @param lastFailure why the last attempt failed, if it did
-         */
-        record Joining(Optional<QuorateException> lastFailure) implements State {}
-
-        /**
-         * It takes part, and serves the shards that the plan gives it.
-         *
-         * @param forced how many shards it has handed over although their bodies did not end in time
-         */
-        record Serving(int forced) implements State {}
-
-        /**
-         * It takes part, but cannot serve some shards: their bodies fail or hang, or the backend refuses its claims.
-         *
-         * <p>After five failures in a row, it leaves such a shard to the other instances for
-         * {@link ShardOptions#failurePause()}. If the shard fails on them too, the last one keeps trying.
-         *
-         * @param forced see {@link Serving#forced}
-         * @param failures the last failure of each such shard, by its number
-         */
-        record Degraded(int forced, SortedMap<Integer, Throwable> failures) implements State {
-
-            /** Copies the map. */
-            public Degraded {
-                failures = Collections.unmodifiableSortedMap(new TreeMap<>(failures));
+        private Builder(String name, int shards) {
+            this.name = requireNonNull(name, "name");
+            if (shards < 1 || shards > MAX_SHARDS) {
+                throw new IllegalArgumentException(printable(
+                        "the number of shards of '" + name + "' must be 1 to " + MAX_SHARDS + ", but is " + shards));
             }
-
-            @Override
-            public String toString() {
-                return Printable.describe(this);
-            }
+            this.shards = shards;
         }
 
         /**
-         * It serves no shards, because the service has another number of them. It takes over once all instances with
-         * that number have been gone for a session timeout, and their return graces have passed.
+         * Sets the task that serves one shard, on a thread of its own.
          *
-         * @param cause why, and what to do
+         * <p>The thread is interrupted when the shard is to be handed over, or before its proof ends.
+         * {@link Shard#shouldStop()} says the same. The next owner waits for the end of the task, but not longer than
+         * the {@linkplain #closeTimeout close timeout}.
          */
-        record Failed(IllegalStateException cause) implements State {}
+        public Builder task(LeaseTask<? super Shard> task) {
+            this.task = ShardTask.blocking(requireNonNull(task, "task"));
+            return this;
+        }
 
         /**
-         * It was closed, or its client was.
-         *
-         * @param clean whether all bodies had ended before their shards were handed over
+         * Sets a task that needs no thread, in place of a {@link #task}. {@link Shard#onStop} reports when it has to
+         * stop.
          */
-        record Closed(boolean clean) implements State {}
+        public Builder asyncTask(AsyncLeaseTask<? super Shard> task) {
+            this.task = ShardTask.async(requireNonNull(task, "task"));
+            return this;
+        }
+
+        /**
+         * Sets the address at which clients of the service reach this instance, such as {@code 10.0.0.7:8080}; 1 to 255
+         * printable characters. By default there is none.
+         */
+        public Builder address(String address) {
+            // The election of each shard announces the address, so its builder decides what is valid.
+            LeaderElection.builder(name).address(address);
+            this.address = Optional.of(address);
+            return this;
+        }
+
+        /** Sets how many shards this instance gets in proportion to others; 1 to 1,000, 1 by default. */
+        public Builder weight(int weight) {
+            if (weight < 1 || weight > ShardMember.MAX_WEIGHT) {
+                throw new IllegalArgumentException(
+                        "the weight must be 1 to " + ShardMember.MAX_WEIGHT + ", but is " + weight);
+            }
+            this.weight = weight;
+            return this;
+        }
+
+        /**
+         * Sets how long the shards of this instance are reserved after it has disappeared, for an instance with the
+         * same owner name; 0 to 1 day, 0 by default. A restart within that time moves no shard. Meanwhile no instance
+         * serves them.
+         */
+        public Builder returnGrace(Duration grace) {
+            this.returnGrace = Durations.requireBetween("return grace", grace, Duration.ZERO, MAX_TIME);
+            return this;
+        }
+
+        /**
+         * Sets how long a hand-over waits for the end of a task; 0 to 1 day, 10 seconds by default.
+         * {@link ShardOwner#close()} can take twice this time.
+         */
+        public Builder closeTimeout(Duration timeout) {
+            this.closeTimeout = Durations.requireBetween("close timeout", timeout, Duration.ZERO, MAX_TIME);
+            return this;
+        }
+
+        /**
+         * Sets how long this instance leaves a shard that has failed on it to the others; 1 millisecond to 1 day, 30
+         * seconds by default. Then it takes shards again. If one fails again, the pause doubles, up to 16 times this
+         * value. It does not double while the tasks fail on all instances.
+         */
+        public Builder failurePause(Duration pause) {
+            this.failurePause = Durations.requireBetween("failure pause", pause, Duration.ofMillis(1), MAX_TIME);
+            return this;
+        }
+
+        /**
+         * Returns an owner that takes part once it is {@linkplain ShardOwner#start() started}.
+         *
+         * @throws IllegalStateException if no task is set
+         * @throws InvalidKeyException if the name breaks the grammar of keys
+         * @throws SessionClosedException if the client is closed
+         */
+        public ShardOwner build(RecipeHost host) {
+            host.context().ensureOpen();
+            if (task == null) {
+                throw new IllegalStateException(
+                        printable("the owner of shards of '" + name + "' has no task; call task or asyncTask"));
+            }
+            return new PlannedShardOwner(
+                    host,
+                    name,
+                    new ShardSettings(shards, task, address, weight, returnGrace, closeTimeout, failurePause));
+        }
     }
 }

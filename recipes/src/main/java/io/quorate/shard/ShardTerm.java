@@ -3,7 +3,7 @@ package io.quorate.shard;
 import io.quorate.leader.ForwardingLeadership;
 import io.quorate.leader.Leadership;
 
-/** The term of an owner, as the body of its shard sees it. */
+/** The term of an owner, as the task of its shard sees it. */
 final class ShardTerm extends ForwardingLeadership implements Shard {
 
     private final int index;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.Quorate;
-import io.quorate.shard.ShardOptions;
 import io.quorate.shard.ShardOwner;
 import java.time.Duration;
 import java.util.Locale;
@@ -57,14 +56,13 @@ class ShardRoundTripsTest {
     }
 
     private static ShardOwner owner(Quorate client) {
-        return client.shardOwnerAsync(
-                "carts",
-                SHARDS,
-                shard -> {
+        return ShardOwner.builder("carts", SHARDS)
+                .closeTimeout(Duration.ofSeconds(1))
+                .asyncTask(shard -> {
                     CompletableFuture<Void> end = new CompletableFuture<>();
                     shard.onStop(() -> end.complete(null));
                     return end;
-                },
-                ShardOptions.builder().closeGrace(Duration.ofSeconds(1)).build());
+                })
+                .build(client);
     }
 }

@@ -18,7 +18,7 @@ import io.quorate.leader.LeaderLatch;
 import io.quorate.lease.Contender;
 import io.quorate.lease.LockLease;
 import io.quorate.shard.ShardMap;
-import io.quorate.shard.ShardOptions;
+import io.quorate.shard.ShardOwner;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
@@ -376,15 +376,13 @@ final class QuorateCommandTest {
     @Test
     void shardsAndGroupsAreShown() throws Exception {
         client.joinGroup("workers", Bytes.EMPTY);
-        client.shardOwnerAsync(
-                        "carts",
-                        2,
-                        shard -> {
-                            CompletableFuture<Void> stopped = new CompletableFuture<>();
-                            Subscription unused = shard.onStop(() -> stopped.complete(null));
-                            return stopped;
-                        },
-                        ShardOptions.builder().build())
+        ShardOwner.builder("carts", 2)
+                .asyncTask(shard -> {
+                    CompletableFuture<Void> stopped = new CompletableFuture<>();
+                    Subscription unused = shard.onStop(() -> stopped.complete(null));
+                    return stopped;
+                })
+                .build(client)
                 .start();
         try (Watcher<ShardMap> map = client.watchShards("carts")) {
             map.await(shards -> shards.size() == 2 && shards.owners().stream().allMatch(Optional::isPresent), PATIENCE);

@@ -10,7 +10,7 @@ import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
 import io.quorate.lease.LockLease;
 import io.quorate.shard.Shard;
-import io.quorate.shard.ShardOptions;
+import io.quorate.shard.ShardOwner;
 import io.quorate.spi.Backend;
 import java.io.IOException;
 import java.time.Duration;
@@ -46,8 +46,9 @@ final class BusyShop implements AutoCloseable {
             each.leaderLatch("reports").start();
             each.readWriteLock("prices").readLock().acquireAsync();
             each.joinGroup("workers", Bytes.EMPTY);
-            each.shardOwnerAsync(
-                            "carts", 64, BusyShop::serve, ShardOptions.builder().build())
+            ShardOwner.builder("carts", 64)
+                    .asyncTask(BusyShop::serve)
+                    .build(each)
                     .start();
             startJobs(each);
             each.watchConfig("shop/limits", Shop.class).await(PATIENCE);

@@ -12,7 +12,7 @@ import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
 import io.quorate.lease.LockLease;
-import io.quorate.shard.ShardOptions;
+import io.quorate.shard.ShardOwner;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Session;
 import java.io.IOException;
@@ -314,8 +314,7 @@ final class InspectorTest {
     @Test
     void groupsAndShardsAreShown() throws Exception {
         ana.joinGroup("workers", Bytes.EMPTY);
-        ana.shardOwnerAsync("carts", 4, BusyShop::serve, ShardOptions.builder().build())
-                .start();
+        ShardOwner.builder("carts", 4).asyncTask(BusyShop::serve).build(ana).start();
 
         await().atMost(PATIENCE)
                 .until(() -> ask("rows?section=SHARDS&item=carts")

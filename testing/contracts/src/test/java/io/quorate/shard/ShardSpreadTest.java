@@ -3,6 +3,7 @@ package io.quorate.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
+import io.quorate.lease.AsyncLeaseTask;
 import io.quorate.spi.testing.BackendFixture;
 import io.quorate.spi.testing.ModelFixture;
 import io.quorate.testing.RecipeContract;
@@ -94,15 +95,17 @@ final class ShardSpreadTest extends RecipeContract {
     }
 
     private List<ShardOwner> start(Quorate client, int shards, Duration grace) {
-        ShardOwner.AsyncBody body = shard -> {
+        AsyncLeaseTask<Shard> task = shard -> {
             CompletableFuture<Boolean> end = new CompletableFuture<>();
             shard.onStop(() -> end.complete(true));
             begun++;
             return end;
         };
-        ShardOptions options = ShardOptions.builder().returnGrace(grace).build();
         List<ShardOwner> owners = IntStream.range(0, SERVICES)
-                .mapToObj(i -> client.shardOwnerAsync("service" + i, shards, body, options))
+                .mapToObj(i -> ShardOwner.builder("service" + i, shards)
+                        .returnGrace(grace)
+                        .asyncTask(task)
+                        .build(client))
                 .toList();
         owners.forEach(ShardOwner::start);
         return owners;

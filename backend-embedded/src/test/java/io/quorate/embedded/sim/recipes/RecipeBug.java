@@ -187,8 +187,7 @@ enum RecipeBug {
     // ---- shards
 
     /** The plan alone determines the owner of a shard. */
-    PLAN_MAKES_OWNERS(
-            Source.SHARDS, "keys.owners(index), factory", "keys.owners(index).child(\"of-\" + self()), factory"),
+    PLAN_MAKES_OWNERS(Source.SHARDS, "keys.owners(index))", "keys.owners(index).child(\"of-\" + self()))"),
     /** An owner keeps a shard that the plan gives to another member. */
     SHARD_IS_NOT_HANDED_OVER(
             Source.SHARDS, "|| view.isAwaited(index))) { leave(shard); }", "|| view.isAwaited(index))) { }"),

@@ -9,7 +9,6 @@ import io.quorate.Key;
 import io.quorate.embedded.sim.SimulatedEngine;
 import io.quorate.lease.FencingGate;
 import io.quorate.shard.Shard;
-import io.quorate.shard.ShardOptions;
 import io.quorate.shard.ShardOwner;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,9 +27,9 @@ import org.jspecify.annotations.Nullable;
  * operator has removed it, and got the shard in its turn. Tokens increase, and the writes under a shard's guard have
  * their order.
  *
- * <p>After the faults, a working body serves each shard, unless the plan reserves it for a name that no instance has.
+ * <p>After the faults, a working task serves each shard, unless the plan reserves it for a name that no instance has.
  * The instances have shares by their weights. Releases differ in their weights, graces and numbers of shards, and in
- * some schedules the bodies of one instance never work.
+ * some schedules the tasks of one instance never work.
  */
 final class ShardWorkload implements Workload {
 
@@ -58,9 +57,10 @@ final class ShardWorkload implements Workload {
         this.hasBrokenInstance = engine.random().chance(0.15);
         this.changesShards = engine.random().chance(0.3);
         // An old plan or another number of shards may rightly wait for the whole grace.
-        boolean isPatient = !hasOldPlanner && !changesShards && engine.random().chance(0.6);
+        boolean hasLongGrace =
+                !hasOldPlanner && !changesShards && engine.random().chance(0.6);
         this.returnGrace =
-                isPatient ? LONG_GRACE : Duration.ofMillis(engine.random().chance(0.5) ? 0 : 300);
+                hasLongGrace ? LONG_GRACE : Duration.ofMillis(engine.random().chance(0.5) ? 0 : 300);
         for (int index = 0; index < SHARDS; index++) {
             parts.add(new Part(index));
         }
@@ -83,7 +83,7 @@ final class ShardWorkload implements Workload {
         }
 
         /**
-         * Checks the bodies that may work. Asking an instance for its ownership ends it if its time has passed. So ask
+         * Checks the tasks that may work. Asking an instance for its ownership ends it if its time has passed. So ask
          * only if necessary.
          */
         void check() {
@@ -128,7 +128,7 @@ final class ShardWorkload implements Workload {
         }
     }
 
-    /** The body of one shard on one instance. */
+    /** The task of one shard on one instance. */
     private final class Service {
         private final RecipeClient client;
         private final Shard shard;
@@ -144,7 +144,7 @@ final class ShardWorkload implements Workload {
         CompletableFuture<?> begin() {
             client.trace(() -> "serves " + this);
             if (isBroken(client) || client.userCode() == RecipeClient.UserCode.FAILS) {
-                throw new IllegalStateException("a body fails at once");
+                throw new IllegalStateException("a task fails at once");
             }
             part.services.add(this);
             var unused = shard.onStop(() -> client.later(client.random().chance(0.1) ? 1_500 : 20, this::end));
@@ -162,7 +162,7 @@ final class ShardWorkload implements Workload {
         private void endNow() {
             part.services.remove(this);
             if (client.random().chance(0.1)) {
-                end.completeExceptionally(new IllegalStateException("a body fails"));
+                end.completeExceptionally(new IllegalStateException("a task fails"));
             } else {
                 end.complete(null);
             }
@@ -225,17 +225,13 @@ final class ShardWorkload implements Workload {
             if (client.isClosing()) {
                 return;
             }
-            ShardOwner made = client.quorate()
-                    .shardOwnerAsync(
-                            NAME,
-                            shards(),
-                            shard -> new Service(client, shard).begin(),
-                            ShardOptions.builder()
-                                    .weight(weight())
-                                    .returnGrace(client.release() % 3 == 2 ? Duration.ZERO : returnGrace)
-                                    .closeGrace(Duration.ofMillis(300))
-                                    .failurePause(Duration.ofMillis(200))
-                                    .build());
+            ShardOwner made = ShardOwner.builder(NAME, shards())
+                    .weight(weight())
+                    .returnGrace(client.release() % 3 == 2 ? Duration.ZERO : returnGrace)
+                    .closeTimeout(Duration.ofMillis(300))
+                    .failurePause(Duration.ofMillis(200))
+                    .asyncTask(shard -> new Service(client, shard).begin())
+                    .build(client.quorate());
             owner = made;
             made.start();
             client.later(2_500, this::restart);

@@ -6,7 +6,6 @@ import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
 import io.quorate.shard.Shard;
 import io.quorate.shard.ShardMap;
-import io.quorate.shard.ShardOptions;
 import io.quorate.shard.ShardOwner;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -62,11 +61,10 @@ public final class StoreInstance {
         server.start();
         String address = "127.0.0.1:" + server.getAddress().getPort();
         try (Quorate quorate = builder.open(uri);
-                ShardOwner owner = quorate.shardOwner(
-                        CARTS,
-                        SHARDS,
-                        this::serve,
-                        ShardOptions.builder().address(address).build())) {
+                ShardOwner owner = ShardOwner.builder(CARTS, SHARDS)
+                        .address(address)
+                        .task(this::serve)
+                        .build(quorate)) {
             owner.start();
             System.in.transferTo(OutputStream.nullOutputStream());
         } finally {

@@ -28,7 +28,7 @@ import io.quorate.lease.LockLease;
 import io.quorate.lease.QueueView;
 import io.quorate.shard.Shard;
 import io.quorate.shard.ShardMap;
-import io.quorate.shard.ShardOptions;
+import io.quorate.shard.ShardOwner;
 import io.quorate.spi.OpenSession;
 import io.quorate.spi.TicketName;
 import io.quorate.testing.RecipeContract;
@@ -68,11 +68,9 @@ public abstract class CatalogContract extends RecipeContract {
                 .asyncTask(run -> CompletableFuture.completedFuture(null))
                 .build(client)
                 .start();
-        client.shardOwnerAsync(
-                        "shop/shards",
-                        1,
-                        CatalogContract::serve,
-                        ShardOptions.builder().build())
+        ShardOwner.builder("shop/shards", 1)
+                .asyncTask(CatalogContract::serve)
+                .build(client)
                 .start();
         ServiceRegistration.builder("shop/service", new Endpoint("localhost", 1))
                 .drainTime(Duration.ZERO)
@@ -148,11 +146,9 @@ public abstract class CatalogContract extends RecipeContract {
                 .build(a)
                 .start();
         Membership member = a.joinGroup("shop/workers", Bytes.EMPTY);
-        a.shardOwnerAsync(
-                        "shop/carts",
-                        2,
-                        CatalogContract::serve,
-                        ShardOptions.builder().build())
+        ShardOwner.builder("shop/carts", 2)
+                .asyncTask(CatalogContract::serve)
+                .build(a)
                 .start();
         long revision = await(a.configPublisher("shop/limits")
                         .publishAsync(ConfigUpdate.create().set("orders", "5")))

@@ -17,9 +17,10 @@ import io.quorate.job.ScheduledJob;
 import io.quorate.leader.LeaderElection;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.lease.Acquirable;
+import io.quorate.lease.AsyncLeaseTask;
 import io.quorate.lease.LockLease;
 import io.quorate.lock.DistributedSemaphore;
-import io.quorate.shard.ShardOptions;
+import io.quorate.shard.Shard;
 import io.quorate.shard.ShardOwner;
 import io.quorate.value.ValueCodec;
 import java.time.Duration;
@@ -218,14 +219,14 @@ record RecipeUse(String label, Promise promise, Rival rival, Call call) {
 
     private static CompletableFuture<Object> serveShards(Quorate client, String name) {
         List<CompletableFuture<Object>> served = List.of(new CompletableFuture<>(), new CompletableFuture<>());
-        ShardOwner.AsyncBody body = shard -> {
+        AsyncLeaseTask<Shard> body = shard -> {
             CompletableFuture<Object> stopped = new CompletableFuture<>();
             shard.onStop(() -> stopped.complete(name));
             served.get(shard.index()).complete(name);
             return stopped;
         };
-        ShardOwner owner = client.shardOwnerAsync(
-                name, served.size(), body, ShardOptions.builder().build());
+        ShardOwner owner =
+                ShardOwner.builder(name, served.size()).asyncTask(body).build(client);
         owner.start();
         return closing(served.get(0).thenCompose(first -> served.get(1)), owner::closeAsync);
     }

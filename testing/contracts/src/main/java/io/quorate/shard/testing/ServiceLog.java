@@ -1,7 +1,7 @@
 package io.quorate.shard.testing;
 
+import io.quorate.lease.AsyncLeaseTask;
 import io.quorate.shard.Shard;
-import io.quorate.shard.ShardOwner;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * The bodies of all instances of a service, and what they may not do: serve a shard while another instance still owns
+ * The tasks of all instances of a service, and what they may not do: serve a shard while another instance still owns
  * it, and get a token that is not greater than those before. Safe for use by many threads.
  */
 public final class ServiceLog {
@@ -24,7 +24,7 @@ public final class ServiceLog {
 
     private record Violation(Service service, String relation, Service before) {}
 
-    /** One run of the body of one shard. */
+    /** One run of the task of one shard. */
     public static final class Service {
 
         private final String instance;
@@ -47,22 +47,22 @@ public final class ServiceLog {
             return shard;
         }
 
-        /** Returns whether the body was asked to stop. */
+        /** Returns whether the task was asked to stop. */
         public boolean isStopped() {
             return stopped;
         }
 
-        /** Returns whether the body has ended. */
+        /** Returns whether the task has ended. */
         public boolean hasEnded() {
             return end.isDone();
         }
 
-        /** Ends the body. */
+        /** Ends the task. */
         public void end() {
             end.complete(null);
         }
 
-        /** Ends the body with a failure. */
+        /** Ends the task with a failure. */
         public void fail(Throwable cause) {
             end.completeExceptionally(cause);
         }
@@ -74,11 +74,11 @@ public final class ServiceLog {
     }
 
     /**
-     * Returns the body of an instance.
+     * Returns the task of an instance.
      *
      * @param obeys whether it ends as soon as it is asked to stop, or only when the test ends it
      */
-    public ShardOwner.AsyncBody body(String instance, boolean obeys) {
+    public AsyncLeaseTask<Shard> task(String instance, boolean obeys) {
         return shard -> {
             Service service = new Service(instance, shard);
             begin(service);
@@ -92,7 +92,7 @@ public final class ServiceLog {
         };
     }
 
-    /** Ends all bodies that were asked to stop, and from now on each one that is. */
+    /** Ends all tasks that were asked to stop, and from now on each one that is. */
     public void obey() {
         allObey = true;
         all.stream().filter(Service::isStopped).forEach(Service::end);

@@ -12,10 +12,11 @@ import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.Watcher;
+import io.quorate.lease.AsyncLeaseTask;
 import io.quorate.lease.Contender;
+import io.quorate.recipe.RecipeState;
 import io.quorate.shard.Shard;
 import io.quorate.shard.ShardMap;
-import io.quorate.shard.ShardOptions;
 import io.quorate.shard.ShardOwner;
 import io.quorate.shard.testing.ServiceLog.Service;
 import io.quorate.spi.Session;
@@ -30,13 +31,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
  * The promises of every service with shards, on every backend.
  *
- * <p>A backend's test module extends this class and supplies a fixture. Tests with bodies that block are skipped on a
+ * <p>A backend's test module extends this class and supplies a fixture. Tests with tasks that block are skipped on a
  * backend in virtual time, where no thread could let time pass meanwhile.
  */
 public abstract class ShardContract extends ShardScenario {
@@ -59,13 +61,13 @@ public abstract class ShardContract extends ShardScenario {
             assertThat(a.shard(shard).isPresent()).isEqualTo(log.servedBy("a").contains(shard));
         }
         assertThat(a.shard(SHARDS)).isEmpty();
-        assertThat(a.state()).isEqualTo(new ShardOwner.State.Serving(0));
+        assertState(a, RecipeState.ACTIVE);
     }
 
     @Test
     void instancesGetSharesByTheirWeights() {
-        started(open("small"), "small", OPTIONS);
-        started(open("large"), "large", OPTIONS.toBuilder().weight(3).build());
+        started(open("small"), "small", DEFAULTS);
+        started(open("large"), "large", builder -> builder.weight(3));
 
         serves("small", 3);
         serves("large", 9);
@@ -97,14 +99,13 @@ public abstract class ShardContract extends ShardScenario {
         serves("a", 6);
         serves("c", 6);
         assertThat(ofOthers).noneMatch(Service::isStopped);
-        assertThat(owners.get("b").state()).isEqualTo(new ShardOwner.State.Closed(true));
+        assertState(requireNonNull(owners.get("b")), RecipeState.CLOSED);
         assertThatThrownBy(() -> owners.get("b").start()).isInstanceOf(IllegalStateException.class);
     }
 
     @Test
-    void bodyOfTheOldOwnerEndsBeforeThatOfTheNewOneBegins() {
-        ShardOwner a = started(
-                open("a"), "a", OPTIONS.toBuilder().closeGrace(PATIENTLY).build(), false);
+    void taskOfTheOldOwnerEndsBeforeThatOfTheNewOneBegins() {
+        ShardOwner a = started(open("a"), "a", builder -> builder.closeTimeout(VERY_LONG), false);
         serves("a", SHARDS);
         started("b");
         eventually(() -> stopped().size() == 1, "the plan asks for one shard, a tenth of them");
@@ -126,40 +127,36 @@ public abstract class ShardContract extends ShardScenario {
     }
 
     @Test
-    void bodyThatDoesNotEndIsGivenUpAndTheHandOverIsMarked() {
-        ShardOptions impatient =
-                OPTIONS.toBuilder().closeGrace(Duration.ofMillis(100)).build();
-        ShardOwner a = started(open("a"), "a", impatient, false);
+    void taskThatDoesNotEndIsAbandonedAndCounted() {
+        UnaryOperator<ShardOwner.Builder> brief = builder -> builder.closeTimeout(Duration.ofMillis(100));
+        ShardOwner a = started(open("a"), "a", brief, false);
         serves("a", SHARDS);
         started("b");
 
         serves("b", 6);
 
-        eventually(() -> a.state().equals(new ShardOwner.State.Serving(6)), "the state has the number");
+        eventually(() -> a.forcedHandOvers() == 6, "the owner has counted the hand-overs");
         await(a.closeAsync());
-        assertThat(a.state()).isEqualTo(new ShardOwner.State.Closed(false));
+        assertThat(a.forcedHandOvers()).isEqualTo(12);
         log.obey();
     }
 
     @Test
     void failingShardDoesNotAffectOthers() {
         List<Shard> failed = new CopyOnWriteArrayList<>();
-        ShardOwner.AsyncBody healthy = log.body("a", true);
-        ShardOwner owner = open("a")
-                .shardOwnerAsync(
-                        NAME,
-                        SHARDS,
-                        shard -> {
-                            if (shard.index() == 3) {
-                                failed.add(shard);
-                                throw new IllegalStateException("a body fails");
-                            }
-                            return healthy.serve(shard);
-                        },
-                        OPTIONS);
+        AsyncLeaseTask<Shard> healthy = log.task("a", true);
+        ShardOwner owner = ShardOwner.builder(NAME, SHARDS)
+                .asyncTask(shard -> {
+                    if (shard.index() == 3) {
+                        failed.add(shard);
+                        throw new IllegalStateException("a task fails");
+                    }
+                    return healthy.run(shard);
+                })
+                .build(open("a"));
         owner.start();
 
-        eventually(() -> failed.size() >= 4, "the body starts again and again");
+        eventually(() -> failed.size() >= 4, "the task starts again and again");
 
         serves("a", SHARDS - 1);
         assertThat(log.all()).hasSize(SHARDS - 1);
@@ -167,8 +164,8 @@ public abstract class ShardContract extends ShardScenario {
     }
 
     @Test
-    void bodyThatEndsByItselfStartsAgain() {
-        started(open("a"), "a", OPTIONS);
+    void taskThatEndsByItselfStartsAgain() {
+        started(open("a"), "a", DEFAULTS);
         serves("a", SHARDS);
 
         log.of(5).get(0).end();
@@ -183,7 +180,7 @@ public abstract class ShardContract extends ShardScenario {
     void shortConnectionLossMovesNothing() {
         fixture().require(Fault.CUT);
         Quorate client = open("a");
-        started(client, "a", OPTIONS);
+        started(client, "a", DEFAULTS);
         started("b");
         serves("a", 6);
         serves("b", 6);
@@ -205,7 +202,7 @@ public abstract class ShardContract extends ShardScenario {
     void partitionedOwnerStopsBeforeNextStarts() {
         fixture().require(Fault.HANG);
         Quorate client = open("a");
-        started(client, "a", OPTIONS);
+        started(client, "a", DEFAULTS);
         started("b");
         serves("a", 6);
         serves("b", 6);
@@ -225,7 +222,7 @@ public abstract class ShardContract extends ShardScenario {
     void returningOwnerGetsNewToken() {
         fixture().require(Fault.EXPIRE);
         Quorate client = open("a");
-        started(client, "a", OPTIONS);
+        started(client, "a", DEFAULTS);
         serves("a", SHARDS);
         List<Service> old = List.copyOf(log.all());
 
@@ -244,7 +241,7 @@ public abstract class ShardContract extends ShardScenario {
         serves("b", SHARDS);
         Quorate client = open("a");
         Session session = session(client);
-        started(client, "a", OPTIONS);
+        started(client, "a", DEFAULTS);
 
         log.endsAtOnce("a");
         fixture().expire(session);
@@ -256,10 +253,10 @@ public abstract class ShardContract extends ShardScenario {
 
     @Test
     void rollingRestartMovesNoShards() {
-        ShardOptions patient = OPTIONS.toBuilder().returnGrace(PATIENTLY).build();
+        UnaryOperator<ShardOwner.Builder> withGrace = builder -> builder.returnGrace(VERY_LONG);
         Map<String, ShardOwner> running = new HashMap<>();
         for (String name : List.of("a", "b", "c")) {
-            running.put(name, started(open(name), name, patient));
+            running.put(name, started(open(name), name, withGrace));
         }
         running.keySet().forEach(name -> serves(name, 4));
         Map<Integer, String> before = owners();
@@ -268,7 +265,7 @@ public abstract class ShardContract extends ShardScenario {
             int others = log.all().size();
             await(requireNonNull(running.get(name)).closeAsync());
             assertThat(log.all()).hasSize(others);
-            started(open(name), name, patient);
+            started(open(name), name, withGrace);
             serves(name, 4);
             assertThat(owners()).isEqualTo(before);
             assertThat(log.all()).hasSize(others + 4);
@@ -277,8 +274,7 @@ public abstract class ShardContract extends ShardScenario {
 
     @Test
     void shardsOfAMemberThatDoesNotReturnMoveAfterTheGrace() {
-        ShardOptions brief =
-                OPTIONS.toBuilder().returnGrace(Duration.ofMillis(300)).build();
+        UnaryOperator<ShardOwner.Builder> brief = builder -> builder.returnGrace(Duration.ofMillis(300));
         ShardOwner a = started(open("a"), "a", brief);
         started(open("b"), "b", brief);
         serves("a", 6);
@@ -416,8 +412,7 @@ public abstract class ShardContract extends ShardScenario {
         eventually(() -> a.shard(shard).isPresent(), "a serves it");
         assertThat(old.token()).isEqualTo(a.shard(shard).orElseThrow().token());
 
-        ShardOwner b = started(
-                open("b"), "b", OPTIONS.toBuilder().address("10.0.0.8:8080").build());
+        ShardOwner b = started(open("b"), "b", builder -> builder.address("10.0.0.8:8080"));
         serves("b", 6);
         await(a.closeAsync());
         assertThat(a.shard(shard)).as("a says that the shard has moved").isEmpty();
@@ -458,70 +453,75 @@ public abstract class ShardContract extends ShardScenario {
     void instanceWithAnotherNumberOfShardsIsRefused() {
         started("a");
         serves("a", SHARDS);
-        ShardOwner other = open("b").shardOwnerAsync(NAME, 16, log.body("b", true), OPTIONS);
+        ShardOwner other =
+                ShardOwner.builder(NAME, 16).asyncTask(log.task("b", true)).build(open("b"));
         other.start();
 
-        eventually(() -> other.state() instanceof ShardOwner.State.Failed, "it does not fit");
+        eventually(() -> other.state() == RecipeState.FAILED, "it does not fit");
 
-        assertThat(((ShardOwner.State.Failed) other.state()).cause()).hasMessageContainingAll("12", "16", NAME);
+        assertThat(other.lastFailure().orElseThrow()).hasMessageContainingAll("12", "16", NAME);
         assertThat(log.servedBy("a")).hasSize(SHARDS);
         await(other.closeAsync());
-        assertThat(other.state()).isEqualTo(new ShardOwner.State.Closed(true));
+        assertState(other, RecipeState.CLOSED);
     }
 
     @Test
     void badInputIsRefusedBeforeAnythingIsSent() {
         Quorate client = open("a");
-        ShardOwner.AsyncBody body = log.body("a", true);
+        AsyncLeaseTask<Shard> task = log.task("a", true);
         for (int shards : new int[] {-1, 0, ShardOwner.MAX_SHARDS + 1}) {
-            assertThatThrownBy(() -> client.shardOwnerAsync(NAME, shards, body, OPTIONS))
+            assertThatThrownBy(() ->
+                            ShardOwner.builder(NAME, shards).asyncTask(task).build(client))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContainingAll(NAME, Integer.toString(shards), "4096");
         }
-        assertThatThrownBy(() -> client.shardOwnerAsync("a//b", SHARDS, body, OPTIONS))
+        assertThatThrownBy(
+                        () -> ShardOwner.builder("a//b", SHARDS).asyncTask(task).build(client))
                 .isInstanceOf(InvalidKeyException.class);
         assertThatThrownBy(() -> client.watchShards("x/".repeat(28) + "x")).isInstanceOf(InvalidKeyException.class);
-        assertThatThrownBy(() -> OPTIONS.toBuilder().weight(0).build()).hasMessageContaining("weight");
-        assertThatThrownBy(() -> OPTIONS.toBuilder().failurePause(Duration.ZERO).build())
-                .hasMessageContaining("failure pause");
-        assertThatThrownBy(() -> OPTIONS.toBuilder().address("a\nb").build()).hasMessageContaining("address");
-        assertThatThrownBy(() ->
-                        OPTIONS.toBuilder().returnGrace(Duration.ofMillis(-1)).build())
-                .hasMessageContaining("return grace");
+        ShardOwner.Builder builder = ShardOwner.builder(NAME, SHARDS);
+        assertThatThrownBy(() -> builder.weight(0)).hasMessageContaining("weight");
+        assertThatThrownBy(() -> builder.weight(1_001)).hasMessageContaining("weight");
+        assertThatThrownBy(() -> builder.failurePause(Duration.ZERO)).hasMessageContaining("failure pause");
+        assertThatThrownBy(() -> builder.address("a\nb")).hasMessageContaining("address");
+        assertThatThrownBy(() -> builder.returnGrace(Duration.ofMillis(-1))).hasMessageContaining("return grace");
+        assertThatThrownBy(() -> builder.closeTimeout(Duration.ofMillis(-1))).hasMessageContaining("close timeout");
+        assertThatThrownBy(() -> builder.build(client)).hasMessageContaining("has no task");
+
         assertThat(await(session(client).snapshot(Key.of("/shards"))).entries()).isEmpty();
     }
 
     // ---- the end
 
     @Test
-    void closingTheClientHandsOverAndWaitsForTheBodies() {
+    void closingTheClientHandsOverAndWaitsForTheTasks() {
         Quorate client = open("a");
-        ShardOwner a =
-                started(client, "a", OPTIONS.toBuilder().closeGrace(PATIENTLY).build(), false);
+        ShardOwner a = started(client, "a", builder -> builder.closeTimeout(VERY_LONG), false);
         serves("a", SHARDS);
 
         CompletableFuture<Void> closed = client.closeAsync();
-        eventually(() -> stopped().size() == SHARDS, "all bodies are asked to stop, since there is no other instance");
+        eventually(() -> stopped().size() == SHARDS, "all tasks are asked to stop, since there is no other instance");
         assertThat(closed).isNotDone();
         assertThat(stopped()).allMatch(service -> service.shard().isHeld());
         log.obey();
 
         await(closed);
-        eventually(() -> a.state().equals(new ShardOwner.State.Closed(true)), "the owner is closed");
+        assertState(a, RecipeState.CLOSED);
     }
 
     @Test
     void ownerThatWasNeverStartedCanBeClosed() {
-        ShardOwner owner = open("a").shardOwnerAsync(NAME, SHARDS, log.body("a", true), OPTIONS);
-        assertThat(owner.state()).isEqualTo(new ShardOwner.State.Idle());
+        ShardOwner owner =
+                ShardOwner.builder(NAME, SHARDS).asyncTask(log.task("a", true)).build(open("a"));
+        assertThat(owner.state()).isEqualTo(RecipeState.NEW);
 
         await(owner.closeAsync());
 
-        assertThat(owner.state()).isEqualTo(new ShardOwner.State.Closed(true));
+        assertState(owner, RecipeState.CLOSED);
     }
 
     @Test
-    void blockingBodiesAreInterruptedByCloseWhichWaitsForThem() {
+    void blockingTasksAreInterruptedByCloseWhichWaitsForThem() {
         assumeRealTime();
         CountDownLatch begun = new CountDownLatch(3);
         List<Boolean> heldInTheEnd = new java.util.concurrent.CopyOnWriteArrayList<>();

@@ -8,10 +8,9 @@ import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Quorate;
 import io.quorate.Watcher;
+import io.quorate.recipe.RecipeState;
 import io.quorate.shard.ShardMap;
-import io.quorate.shard.ShardOptions;
 import io.quorate.shard.ShardOwner;
-import io.quorate.shard.ShardOwner.State;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.testing.Fault;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -32,10 +32,10 @@ import org.junit.jupiter.api.Test;
  */
 public abstract class ShardDeploymentContract extends ShardScenario {
 
-    private static final ShardOptions WITH_GRACE =
-            OPTIONS.toBuilder().returnGrace(Duration.ofHours(1)).build();
-    private static final ShardOptions TWO_MINUTES =
-            OPTIONS.toBuilder().returnGrace(Duration.ofMinutes(2)).build();
+    private static final UnaryOperator<ShardOwner.Builder> WITH_GRACE =
+            builder -> builder.returnGrace(Duration.ofHours(1));
+    private static final UnaryOperator<ShardOwner.Builder> TWO_MINUTES =
+            builder -> builder.returnGrace(Duration.ofMinutes(2));
 
     private final Map<String, Instance> instances = new HashMap<>();
     private final List<Session> killed = new ArrayList<>();
@@ -57,7 +57,7 @@ public abstract class ShardDeploymentContract extends ShardScenario {
     @Test
     void quickRestartWithoutGraceMovesNothing() {
         assumeVirtualTime();
-        restartQuickly("c", OPTIONS, 1);
+        restartQuickly("c", DEFAULTS, 1);
     }
 
     @Test
@@ -66,7 +66,7 @@ public abstract class ShardDeploymentContract extends ShardScenario {
         restartQuickly("a", WITH_GRACE, 5);
     }
 
-    private void restartQuickly(String name, ShardOptions options, int times) {
+    private void restartQuickly(String name, UnaryOperator<ShardOwner.Builder> options, int times) {
         fixture().require(Fault.HANG);
         startThree(options);
         List<Integer> own = log.servedBy(name);
@@ -114,13 +114,13 @@ public abstract class ShardDeploymentContract extends ShardScenario {
     void quickRestartAmongNamesakesMovesNothing() {
         assumeVirtualTime();
         List<String> labels = List.of("a#1", "a#2", "a#3");
-        labels.forEach(label -> joined(launch(label, SHARDS, OPTIONS)));
+        labels.forEach(label -> joined(launch(label, SHARDS, DEFAULTS)));
         pass(Duration.ofSeconds(1));
         List<Integer> own = log.servedBy("a#2");
         int runs = log.all().size();
 
         kill("a#2");
-        launch("a#4", SHARDS, OPTIONS);
+        launch("a#4", SHARDS, DEFAULTS);
 
         serves("a#4", 4);
         assertThat(log.servedBy("a#4")).isEqualTo(own);
@@ -145,7 +145,7 @@ public abstract class ShardDeploymentContract extends ShardScenario {
         List<Integer> reserved = log.servedBy("a");
         await(instance("a").owner().closeAsync());
 
-        launch("d", SHARDS, OPTIONS);
+        launch("d", SHARDS, DEFAULTS);
         serves("d", 2);
         fixture().virtualTime().ifPresent(time -> time.advance(Duration.ofMinutes(1)));
         assertThat(owners().keySet()).doesNotContainAnyElementsOf(reserved);
@@ -158,11 +158,11 @@ public abstract class ShardDeploymentContract extends ShardScenario {
     @Test
     void joiningMembersDoNotProlongTheGrace() {
         assumeVirtualTime();
-        startThree(OPTIONS.toBuilder().returnGrace(Duration.ofSeconds(60)).build());
+        startThree(builder -> builder.returnGrace(Duration.ofSeconds(60)));
         await(instance("a").owner().closeAsync());
 
         pass(Duration.ofSeconds(50));
-        launch("d", SHARDS, OPTIONS);
+        launch("d", SHARDS, DEFAULTS);
         pass(Duration.ofSeconds(9));
         assertThat(owners()).hasSize(8);
         pass(Duration.ofSeconds(2));
@@ -214,11 +214,11 @@ public abstract class ShardDeploymentContract extends ShardScenario {
         launch("a", SHARDS, TWO_MINUTES);
         serves("a", SHARDS);
         await(instance("a").owner().closeAsync());
-        launch("b", 15, OPTIONS);
+        launch("b", 15, DEFAULTS);
         pass(Duration.ofSeconds(60));
 
         await(instance("b").owner().closeAsync());
-        launch("b#1", 15, OPTIONS);
+        launch("b#1", 15, DEFAULTS);
 
         pass(Duration.ofSeconds(59));
         assertThat(owners()).isEmpty();
@@ -268,14 +268,14 @@ public abstract class ShardDeploymentContract extends ShardScenario {
             await(instance(name).owner().closeAsync());
             ShardOwner successor = launch(name + "#1", 15, WITH_GRACE);
             pass(Duration.ofSeconds(1));
-            assertThat(successor.state()).isInstanceOf(State.Failed.class);
+            assertThat(successor.state()).isEqualTo(RecipeState.FAILED);
             assertThat(owners()).hasSize(name.equals("c") ? 0 : SHARDS);
         }
         pass(fixture().sessionTimeout());
 
         List.of("a#1", "b#1", "c#1")
                 .forEach(label -> assertThat(log.servedBy(label)).hasSize(5));
-        assertThat(instance("a#1").owner().state()).isEqualTo(new State.Serving(0));
+        assertState(instance("a#1").owner(), RecipeState.ACTIVE);
         assertThat(map.current().size()).isEqualTo(15);
     }
 
@@ -284,7 +284,7 @@ public abstract class ShardDeploymentContract extends ShardScenario {
         assumeVirtualTime();
         launch("a", SHARDS, WITH_GRACE);
         serves("a", SHARDS);
-        ShardOwner wrong = launch("wrong", 16, OPTIONS);
+        ShardOwner wrong = launch("wrong", 16, DEFAULTS);
         pass(Duration.ofSeconds(1));
         await(session(open("operator"))
                 .commit(Commit.builder().delete(ROOT.child("plan")).build()));
@@ -295,17 +295,17 @@ public abstract class ShardDeploymentContract extends ShardScenario {
         launch("a#1", SHARDS, WITH_GRACE);
 
         serves("a#1", SHARDS);
-        assertThat(wrong.state()).isInstanceOf(State.Failed.class);
+        assertThat(wrong.state()).isEqualTo(RecipeState.FAILED);
         assertThat(log.all()).noneMatch(service -> service.instance().equals("wrong"));
     }
 
     @Test
     void deletedPlanKeepsTheNumberOfThePresentOwners() {
         assumeVirtualTime();
-        launch("a", SHARDS, OPTIONS);
+        launch("a", SHARDS, DEFAULTS);
         serves("a", SHARDS);
-        joined(launch("wrong", 16, OPTIONS));
-        joined(launch("b", SHARDS, OPTIONS));
+        joined(launch("wrong", 16, DEFAULTS));
+        joined(launch("b", SHARDS, DEFAULTS));
         await(instance("a").owner().closeAsync());
         serves("b", SHARDS);
 
@@ -321,11 +321,11 @@ public abstract class ShardDeploymentContract extends ShardScenario {
         assumeVirtualTime();
         AtomicBoolean isRefused = new AtomicBoolean();
         Quorate client = openRefusing("a", (method, key) -> isRefused.get() && method.equals("get"), overloaded());
-        ShardOwner old = started(client, "a", OPTIONS);
+        ShardOwner old = started(client, "a", DEFAULTS);
         serves("a", SHARDS);
         Session session = unalteredSession(client);
         fixture().hang(session);
-        launch("b", 4, OPTIONS);
+        launch("b", 4, DEFAULTS);
         serves("b", 4);
 
         // The old instance can claim shards before it can read the plan.
@@ -334,7 +334,7 @@ public abstract class ShardDeploymentContract extends ShardScenario {
         pass(Duration.ofSeconds(30));
         isRefused.set(false);
 
-        eventually(() -> old.state() instanceof State.Failed, "it does not fit");
+        eventually(() -> old.state() == RecipeState.FAILED, "it does not fit");
         assertThat(log.all()).hasSize(SHARDS + 4);
     }
 
@@ -344,7 +344,7 @@ public abstract class ShardDeploymentContract extends ShardScenario {
         startThree(WITH_GRACE);
         await(instance("a").owner().closeAsync());
 
-        ShardOwner heavier = launch("a#1", SHARDS, OPTIONS.toBuilder().weight(4).build());
+        ShardOwner heavier = launch("a#1", SHARDS, builder -> builder.weight(4));
         serves("a#1", 8);
         kill("a#1");
 
@@ -373,7 +373,7 @@ public abstract class ShardDeploymentContract extends ShardScenario {
         await(session(newer).enqueueAll(List.of(ROOT.child("members")), "m", Bytes.utf8("member 99\n"), false));
         await(session(newer)
                 .commit(Commit.builder().create(ROOT.child("plan"), plan).build()));
-        launch("a", SHARDS, OPTIONS);
+        launch("a", SHARDS, DEFAULTS);
         pass(Duration.ofMinutes(1));
         assertThat(await(session(newer).get(ROOT.child("plan"), Read.LATEST))
                         .orElseThrow()
@@ -388,26 +388,28 @@ public abstract class ShardDeploymentContract extends ShardScenario {
     // ---- short forms
 
     /** Starts a process. Its owner name is its label in the log, without a suffix such as {@code #2}. */
-    private ShardOwner launch(String label, int shards, ShardOptions options) {
+    private ShardOwner launch(String label, int shards, UnaryOperator<ShardOwner.Builder> options) {
         AtomicBoolean isDead = new AtomicBoolean();
         Quorate client = openRefusing(
                 label.replaceAll("#.*", ""),
                 (method, key) -> isDead.get() && method.equals("open"),
                 new BackendUnavailableException("the process is dead", null));
-        ShardOwner owner = client.shardOwnerAsync(NAME, shards, log.body(label, true), options);
+        ShardOwner owner = options.apply(ShardOwner.builder(NAME, shards))
+                .asyncTask(log.task(label, true))
+                .build(client);
         instances.put(label, new Instance(client, owner, isDead));
         owner.start();
         return owner;
     }
 
-    private void startThree(ShardOptions options) {
+    private void startThree(UnaryOperator<ShardOwner.Builder> options) {
         List<String> labels = List.of("a", "b", "c");
         labels.forEach(label -> launch(label, SHARDS, options));
         eventually(() -> labels.stream().allMatch(label -> log.servedBy(label).size() == 4), "each serves four");
     }
 
     private void joined(ShardOwner owner) {
-        eventually(() -> !(owner.state() instanceof State.Joining), "it has joined");
+        eventually(() -> owner.state() != RecipeState.JOINING, "it has joined");
     }
 
     /** Silences a process. Its session ends after the timeout. */

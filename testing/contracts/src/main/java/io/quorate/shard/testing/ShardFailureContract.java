@@ -7,10 +7,11 @@ import io.quorate.AccessDeniedException;
 import io.quorate.BackendUnavailableException;
 import io.quorate.Quorate;
 import io.quorate.QuorateException;
+import io.quorate.lease.AsyncLeaseTask;
+import io.quorate.recipe.RecipeState;
 import io.quorate.shard.Shard;
 import io.quorate.shard.ShardMap;
 import io.quorate.shard.ShardOwner;
-import io.quorate.shard.ShardOwner.State;
 import io.quorate.shard.testing.ServiceLog.Service;
 import java.time.Duration;
 import java.util.List;
@@ -23,23 +24,25 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Contract of shards whose bodies fail or hang, or whose claims the backend refuses.
+ * Contract of shards whose tasks fail or hang, or whose claims the backend refuses.
  *
  * <p>Tests that let minutes pass, or state a time, are skipped on a backend in real time.
  */
 public abstract class ShardFailureContract extends ShardScenario {
 
-    /** The runs of bodies that failed. */
+    private static final Duration DEFAULT_CLOSE_TIMEOUT = Duration.ofSeconds(10);
+
+    /** The runs of tasks that failed. */
     private final List<Run> failed = new CopyOnWriteArrayList<>();
 
     private record Run(String instance, int shard) {}
 
     @AfterEach
-    void endHangingBodies() {
+    void endHangingTasks() {
         log.obey();
     }
 
-    // ---- bodies that fail or hang
+    // ---- tasks that fail or hang
 
     @Test
     void healthyInstancesGetTheShardsOfAFailingOne() {
@@ -59,12 +62,9 @@ public abstract class ShardFailureContract extends ShardScenario {
         serves("b", 6);
         serves("c", 6);
         assertThat(ofOthers).noneMatch(Service::isStopped);
-        assertThat(a.state())
-                .isInstanceOfSatisfying(
-                        State.Degraded.class,
-                        state -> assertThat(state.failures().values())
-                                .hasSize(4)
-                                .allMatch(cause -> "the disk is full".equals(cause.getMessage())));
+        assertState(a, RecipeState.DEGRADED);
+        assertThat(a.failures().values()).hasSize(4).allMatch(cause -> "the disk is full".equals(cause.getMessage()));
+        assertThat(a.lastFailure().orElseThrow()).hasMessage("the disk is full");
     }
 
     @Test
@@ -84,7 +84,7 @@ public abstract class ShardFailureContract extends ShardScenario {
         pass(Duration.ofMinutes(8));
 
         assertThat(log.servedBy("a")).hasSize(4);
-        assertThat(a.state()).isEqualTo(new State.Serving(0));
+        assertState(a, RecipeState.ACTIVE);
     }
 
     @Test
@@ -95,29 +95,29 @@ public abstract class ShardFailureContract extends ShardScenario {
 
         for (int round = 0; round < 3; round++) {
             for (int i = 0; i < 4; i++) {
-                latest(shard).fail(new IllegalStateException("a body fails"));
+                latest(shard).fail(new IllegalStateException("a task fails"));
                 eventually(() -> !latest(shard).hasEnded(), "it starts again");
                 assertThat(latest(shard).instance()).isEqualTo("a");
             }
-            assertThat(a.state()).isInstanceOf(State.Degraded.class);
+            assertThat(a.state()).isEqualTo(RecipeState.DEGRADED);
             pass(Duration.ofMinutes(3));
-            assertThat(a.state()).isEqualTo(new State.Serving(0));
+            assertState(a, RecipeState.ACTIVE);
         }
     }
 
     @Test
     void exceptionAfterTheStopSignalIsNoFailure() {
         assumeVirtualTime();
-        ShardOwner a = started(open("a"), "a", OPTIONS, false);
+        ShardOwner a = started(open("a"), "a", DEFAULTS, false);
         serves("a", SHARDS);
         Service run = latest(7);
 
         run.shard().stepDown();
-        eventually(run::isStopped, "the body is asked to stop");
+        eventually(run::isStopped, "the task is asked to stop");
         run.fail(new IllegalStateException("the connection was closed"));
 
         eventually(() -> !latest(7).hasEnded(), "it starts again");
-        assertThat(a.state()).isEqualTo(new State.Serving(0));
+        assertState(a, RecipeState.ACTIVE);
     }
 
     @Test
@@ -162,7 +162,7 @@ public abstract class ShardFailureContract extends ShardScenario {
         pass(Duration.ofMinutes(2));
 
         assertThat(owners).allMatch(owner -> owner.shards().size() == 3);
-        assertThat(owners).extracting(ShardOwner::state).containsOnly(new State.Serving(0));
+        owners.forEach(owner -> assertState(owner, RecipeState.ACTIVE));
     }
 
     @Test
@@ -180,30 +180,29 @@ public abstract class ShardFailureContract extends ShardScenario {
     }
 
     @Test
-    void evictedShardWhoseBodyHangsMovesToAnotherInstance() {
+    void evictedShardWhoseTaskHangsMovesToAnotherInstance() {
         startAll("b");
-        ShardOwner a = started(
-                open("a"), "a", OPTIONS.toBuilder().closeGrace(PATIENTLY).build(), false);
+        ShardOwner a = started(open("a"), "a", builder -> builder.closeTimeout(VERY_LONG), false);
         serves("a", 6);
         Service hanging = evict(log.servedBy("a").get(0));
 
         serves("b", 7);
 
         assertThat(log.servedBy("b")).contains(hanging.shard().index());
-        assertThat(a.state()).isInstanceOf(State.Degraded.class);
+        assertThat(a.state()).isEqualTo(RecipeState.DEGRADED);
         log.obey();
-        eventually(() -> a.state().equals(new State.Serving(0)), "the body has ended");
+        eventually(() -> a.state() == RecipeState.ACTIVE, "the task has ended");
         serves("a", 6);
     }
 
     @Test
-    void onlyInstanceServesAnEvictedShardAgainAfterTheGrace() {
+    void onlyInstanceServesAnEvictedShardAfterTheTimeout() {
         assumeVirtualTime();
-        started(open("a"), "a", OPTIONS, false);
+        started(open("a"), "a", DEFAULTS, false);
         serves("a", SHARDS);
         Service hanging = evict(7);
 
-        pass(OPTIONS.closeGrace());
+        pass(DEFAULT_CLOSE_TIMEOUT);
         assertThat(latest(7)).isSameAs(hanging);
         pass(Duration.ofSeconds(2));
 
@@ -211,16 +210,17 @@ public abstract class ShardFailureContract extends ShardScenario {
     }
 
     @Test
-    void bodyThatHangsAfterStepDownIsReplaced() {
+    void taskThatHangsAfterStepDownIsReplaced() {
         assumeVirtualTime();
-        started(open("a"), "a", OPTIONS, false);
+        ShardOwner a = started(open("a"), "a", DEFAULTS, false);
         serves("a", SHARDS);
         Service hanging = latest(7);
 
         hanging.shard().stepDown();
-        pass(OPTIONS.closeGrace().plusSeconds(2));
+        pass(DEFAULT_CLOSE_TIMEOUT.plusSeconds(2));
 
         assertThat(latest(7)).isNotSameAs(hanging);
+        assertThat(a.forcedHandOvers()).isEqualTo(1);
     }
 
     private Service evict(int shard) {
@@ -257,9 +257,9 @@ public abstract class ShardFailureContract extends ShardScenario {
                 "a",
                 (method, key) -> isRefused.get() && method.equals("enqueueAll") && key.contains("/owners/"),
                 refusal);
-        ShardOwner a = started(client, "a", OPTIONS);
+        ShardOwner a = started(client, "a", DEFAULTS);
         pass(Duration.ofSeconds(5));
-        assertThat(a.state()).isInstanceOf(State.Degraded.class);
+        assertThat(a.state()).isEqualTo(RecipeState.DEGRADED);
 
         started("b");
         pass(Duration.ofSeconds(3));
@@ -277,7 +277,7 @@ public abstract class ShardFailureContract extends ShardScenario {
                 "a",
                 (method, key) -> isRefused.get() && method.equals("enqueueAll") && key.contains("/owners/"),
                 new AccessDeniedException("access is denied", null));
-        started(client, "a", OPTIONS);
+        started(client, "a", DEFAULTS);
         pass(Duration.ofSeconds(5));
 
         isRefused.set(false);
@@ -293,7 +293,7 @@ public abstract class ShardFailureContract extends ShardScenario {
                 "a",
                 (method, key) -> isRefused.get() && method.equals("enqueueAll"),
                 new BackendUnavailableException("the backend is unreachable", null));
-        ShardOwner a = started(client, "a", OPTIONS);
+        ShardOwner a = started(client, "a", DEFAULTS);
         serves("a", SHARDS);
 
         isRefused.set(true);
@@ -302,7 +302,7 @@ public abstract class ShardFailureContract extends ShardScenario {
         fixture().cut(unalteredSession(client));
         pass(Duration.ofSeconds(2));
 
-        assertThat(a.state()).isEqualTo(new State.Serving(0));
+        assertState(a, RecipeState.ACTIVE);
         fixture().restore(unalteredSession(client));
     }
 
@@ -311,7 +311,7 @@ public abstract class ShardFailureContract extends ShardScenario {
         assumeVirtualTime();
         AtomicBoolean isRefused = new AtomicBoolean();
         Quorate client = openRefusing("a", (method, key) -> isRefused.get() && method.equals("get"), overloaded());
-        ShardOwner a = started(client, "a", OPTIONS);
+        ShardOwner a = started(client, "a", DEFAULTS);
         started("b");
         serves("b", 6);
 
@@ -321,7 +321,8 @@ public abstract class ShardFailureContract extends ShardScenario {
         pass(Duration.ofSeconds(5));
 
         assertThat(log.servedBy("b")).hasSize(SHARDS);
-        assertThat(a.state()).isInstanceOf(State.Joining.class);
+        assertThat(a.state()).isEqualTo(RecipeState.JOINING);
+        assertThat(a.lastFailure().orElseThrow()).hasMessageContaining("a limit is reached");
         isRefused.set(false);
         serves("a", 6);
     }
@@ -329,15 +330,15 @@ public abstract class ShardFailureContract extends ShardScenario {
     // ---- short forms
 
     private ShardOwner startFailing(String label, Predicate<Shard> fails) {
-        ShardOwner.AsyncBody healthy = log.body(label, true);
-        ShardOwner.AsyncBody body = shard -> {
+        AsyncLeaseTask<Shard> healthy = log.task(label, true);
+        AsyncLeaseTask<Shard> task = shard -> {
             if (fails.test(shard)) {
                 failed.add(new Run(label, shard.index()));
                 return CompletableFuture.failedFuture(new IllegalStateException("the disk is full"));
             }
-            return healthy.serve(shard);
+            return healthy.run(shard);
         };
-        ShardOwner owner = open(label).shardOwnerAsync(NAME, SHARDS, body, OPTIONS);
+        ShardOwner owner = ShardOwner.builder(NAME, SHARDS).asyncTask(task).build(open(label));
         owner.start();
         return owner;
     }

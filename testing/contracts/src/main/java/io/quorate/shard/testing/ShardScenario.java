@@ -9,7 +9,7 @@ import io.quorate.BackendUnavailableException.Reason;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.QuorateException;
-import io.quorate.shard.ShardOptions;
+import io.quorate.recipe.RecipeState;
 import io.quorate.shard.ShardOwner;
 import io.quorate.shard.testing.ServiceLog.Service;
 import io.quorate.spi.Session;
@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiPredicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 
@@ -31,10 +32,10 @@ abstract class ShardScenario extends RecipeContract {
     static final String NAME = "shop/carts";
     static final Key ROOT = Key.of("/shards/shop~/carts");
     static final int SHARDS = 12;
-    static final ShardOptions OPTIONS = ShardOptions.builder().build();
+    static final UnaryOperator<ShardOwner.Builder> DEFAULTS = builder -> builder;
 
     /** Longer than any test takes. */
-    static final Duration PATIENTLY = Duration.ofMinutes(5);
+    static final Duration VERY_LONG = Duration.ofMinutes(5);
 
     final ServiceLog log = new ServiceLog();
     private final Map<Quorate, AtomicReference<@Nullable Session>> unaltered = new HashMap<>();
@@ -45,15 +46,17 @@ abstract class ShardScenario extends RecipeContract {
     }
 
     ShardOwner started(String name) {
-        return started(open(name), name, OPTIONS);
+        return started(open(name), name, DEFAULTS);
     }
 
-    ShardOwner started(Quorate client, String name, ShardOptions options) {
+    ShardOwner started(Quorate client, String name, UnaryOperator<ShardOwner.Builder> options) {
         return started(client, name, options, true);
     }
 
-    ShardOwner started(Quorate client, String name, ShardOptions options, boolean obeys) {
-        ShardOwner owner = client.shardOwnerAsync(NAME, SHARDS, log.body(name, obeys), options);
+    ShardOwner started(Quorate client, String name, UnaryOperator<ShardOwner.Builder> options, boolean obeys) {
+        ShardOwner owner = options.apply(ShardOwner.builder(NAME, SHARDS))
+                .asyncTask(log.task(name, obeys))
+                .build(client);
         owner.start();
         return owner;
     }
@@ -99,11 +102,17 @@ abstract class ShardScenario extends RecipeContract {
         return owners;
     }
 
-    /** Returns the bodies that were asked to stop and still run. */
+    /** Returns the tasks that were asked to stop and still run. */
     List<Service> stopped() {
         return log.all().stream()
                 .filter(service -> service.isStopped() && !service.hasEnded())
                 .toList();
+    }
+
+    /** Asserts the state of an owner whose tasks have all ended in time. */
+    static void assertState(ShardOwner owner, RecipeState state) {
+        assertThat(owner.state()).isEqualTo(state);
+        assertThat(owner.forcedHandOvers()).isZero();
     }
 
     static QuorateException overloaded() {

@@ -1,0 +1,42 @@
+package io.quorate.shard;
+
+import io.quorate.leader.LeaderElection;
+import io.quorate.leader.Leadership;
+import io.quorate.lease.AsyncLeaseTask;
+import io.quorate.lease.LeaseTask;
+import io.quorate.recipe.Failures;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** The user's task, blocking or asynchronous, as the task of the election of a shard. */
+interface ShardTask {
+
+    /**
+     * Sets the task of an election.
+     *
+     * @param begin starts a run, right before the user's task is called and on the same thread
+     */
+    void addTo(LeaderElection.Builder election, Function<Leadership, ServedShard.Run> begin);
+
+    static ShardTask blocking(LeaseTask<? super Shard> task) {
+        return (election, begin) -> election.task(term -> {
+            ServedShard.Run run = begin.apply(term);
+            try {
+                task.run(run.shard());
+            } catch (Throwable e) {
+                run.end(e);
+                throw e;
+            }
+            run.end(null);
+        });
+    }
+
+    static ShardTask async(AsyncLeaseTask<? super Shard> task) {
+        return (election, begin) -> election.asyncTask(term -> {
+            ServedShard.Run run = begin.apply(term);
+            return CompletableFuture.completedFuture(run.shard())
+                    .thenCompose(task::run)
+                    .whenComplete((done, failure) -> run.end(failure == null ? null : Failures.cause(failure)));
+        });
+    }
+}
