@@ -31,7 +31,8 @@ enum RecipeBug {
     // ---- waiting
 
     /** A waiting client does not notice that the older tickets are gone. */
-    WAKE_UP_IS_LOST(Source.LINE, "public void othersChanged() { evaluate(); }", "public void othersChanged() {}"),
+    WAKE_UP_IS_LOST(
+            Source.LOCAL_QUEUE, "public void othersChanged() { evaluate(); }", "public void othersChanged() {}"),
     /** The list of older tickets lacks one. */
     CHILDREN_ARE_STALE(
             Source.TRACKER,
@@ -48,7 +49,7 @@ enum RecipeBug {
             "first.filter(order::contains).ifPresent(",
             "first.flatMap(other -> order.stream().filter(own::contains).findFirst()).ifPresent("),
     /** A client that stops waiting leaves its ticket behind. */
-    GIVING_UP_KEEPS_THE_TICKET(Source.LINE, "release(ticket); if (first) {", "if (first) {"),
+    GIVING_UP_KEEPS_THE_TICKET(Source.LOCAL_QUEUE, "release(ticket); if (first) {", "if (first) {"),
     /** A client whose turn has come gets the lock even if its ticket is gone. */
     OWNER_IS_NOT_CHECKED_AFTER_THE_WAIT(
             Source.TRACKER,
@@ -85,11 +86,12 @@ enum RecipeBug {
             Source.ACQUISITION, "queued = true; if (isTry) { completeEmpty(); }", "queued = true; completeEmpty();"),
     /** An attempt without waiting fails although the lock is free. */
     TRYING_GIVES_UP_TOO_EARLY(
-            Source.LOOK,
+            Source.TRY_CHECK,
             "checks.stream().allMatch(CompletableFuture::join) ? Optional.of(sharing) : Optional.empty()",
             "Optional.empty()"),
     /** An owner does not learn that another client has removed its ticket. */
-    REMOVAL_IS_NOT_NOTICED(Source.LINE, "lost.forEach(ownership -> ownership.lose(LossCause.ENTRY_DELETED));", ""),
+    REMOVAL_IS_NOT_NOTICED(
+            Source.LOCAL_QUEUE, "lost.forEach(ownership -> ownership.lose(LossCause.ENTRY_DELETED));", ""),
     /** An attempt ends with the session on which it began. */
     ATTEMPT_ENDS_WITH_ITS_SESSION(
             Source.ACQUISITION,
@@ -375,10 +377,10 @@ enum RecipeBug {
     /** The sources, each as its module and its path below the package {@code io.quorate}. */
     private static final class Source {
         static final String OWNERSHIP = "recipes/lease/Ownership.java";
-        static final String LINE = "recipes/lease/WaitingLine.java";
+        static final String LOCAL_QUEUE = "recipes/lease/LocalQueue.java";
         static final String TRACKER = "recipes/lease/QueueTracker.java";
         static final String ACQUISITION = "recipes/lease/Acquisition.java";
-        static final String READ_WRITE = "recipes/lock/ReadWriteRules.java";
+        static final String READ_WRITE = "recipes/lock/ReadWriteRule.java";
         static final String SEMAPHORE = "recipes/lock/SemaphoreRule.java";
         static final String LATCH = "recipes/leader/QueueLeaderLatch.java";
         static final String ELECTION = "recipes/leader/QueueLeaderElection.java";
@@ -389,7 +391,7 @@ enum RecipeBug {
         static final String DUE_TIMES = "recipes/job/DueTimes.java";
         static final String CONFIG = "recipes/config/LiveConfig.java";
         static final String CONFIG_SELECTOR = "recipes/config/ConfigSelector.java";
-        static final String LOOK = "recipes/lease/TryAcquireCheck.java";
+        static final String TRY_CHECK = "recipes/lease/TryAcquireCheck.java";
         static final String SETTING = "recipes/lease/SettingWatch.java";
         static final String RULE = "recipes/lease/GrantRule.java";
         static final String REVOCATION = "recipes/lease/Revocation.java";
