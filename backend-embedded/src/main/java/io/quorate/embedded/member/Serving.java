@@ -124,7 +124,7 @@ public final class Serving {
     /** The epoch in which the member serves, 0 while it does not. */
     private long epoch;
 
-    private @Nullable LeaderProcessor leadership;
+    private @Nullable LeaderDuties leadership;
     private @Nullable Observer observer;
     private long leaderConnection;
     private long version;
@@ -188,7 +188,7 @@ public final class Serving {
         if (broadcasts) {
             epoch = present;
             leaderConnection = leads ? SELF : links.to(peer.leader());
-            leadership = leads ? new LeaderProcessor(member, this) : null;
+            leadership = leads ? new LeaderDuties(member, this) : null;
             disk.reportRoom();
         }
     }

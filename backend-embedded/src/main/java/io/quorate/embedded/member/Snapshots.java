@@ -42,7 +42,7 @@ final class Snapshots {
     private static final int DECODED_BYTES = 288;
 
     /** How many records may have their decoded transaction at the same time. */
-    private static final int MAX_DECODED = LeaderProcessor.MAX_OUTSTANDING + Replica.DECODED_RECORDS;
+    private static final int MAX_DECODED = LeaderDuties.MAX_OUTSTANDING + Replica.DECODED_RECORDS;
 
     /** How long to wait after the storage could not keep one. */
     private static final int PAUSE_TICKS = 600;

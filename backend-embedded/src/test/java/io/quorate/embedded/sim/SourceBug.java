@@ -313,10 +313,7 @@ enum SourceBug {
     OLD_ANSWERS_CONFIRM(Check.PROTOCOL, "zab/Learners.java", "learner.heardRound >= round", "learner.heardRound > 0"),
     /** A session's read misses a write that a follower has committed before the leader. */
     READ_AT_THE_COMMIT_INDEX(
-            Check.LEADERSHIP,
-            "member/LeaderProcessor.java",
-            "member.peer().readIndex()",
-            "member.peer().commitIndex()"),
+            Check.LEADERSHIP, "member/LeaderDuties.java", "member.peer().readIndex()", "member.peer().commitIndex()"),
     /** A follower gets no commit although its own copy is late, and waits for its disk. */
     SLOW_FOLLOWER_GETS_NO_COMMIT(
             Check.FOLLOWER_COMMIT,

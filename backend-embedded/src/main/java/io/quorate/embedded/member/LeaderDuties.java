@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * Does the work of a member that leads an epoch: validates and proposes requests, confirms rounds, and ends silent
  * sessions. The member discards it when the leadership ends.
  */
-final class LeaderProcessor {
+final class LeaderDuties {
 
     /** How many proposals may be unapplied before the leader stops proposing. */
     static final int MAX_OUTSTANDING = 16_384;
@@ -109,7 +109,7 @@ final class LeaderProcessor {
 
     private long markedNanos;
 
-    LeaderProcessor(Member member, Serving serving) {
+    LeaderDuties(Member member, Serving serving) {
         this.member = member;
         this.serving = serving;
         this.monotonicNanos = member.settings.monotonicNanos();
