@@ -354,6 +354,7 @@ public final class Quorate implements RecipeHost, AutoCloseable {
      * @throws InterruptedException if the thread is interrupted while it waits; the commit may have happened
      */
     public CommitResult commit(Commit commit) throws InterruptedException {
+        requireNonNull(commit, "commit");
         return context.awaitChange(
                 "the commit", "read before retrying", () -> context.call(session -> session.commit(commit)));
     }
@@ -363,6 +364,7 @@ public final class Quorate implements RecipeHost, AutoCloseable {
      * cancel it does not call the commit back.
      */
     public CompletableFuture<CommitResult> commitAsync(Commit commit) {
+        requireNonNull(commit, "commit");
         return context.onCallbackExecutor(context.call(session -> session.commit(commit)));
     }
 
@@ -373,11 +375,13 @@ public final class Quorate implements RecipeHost, AutoCloseable {
      * @throws InterruptedException if the thread is interrupted while it waits
      */
     public Optional<Entry> get(Key key) throws InterruptedException {
+        requireNonNull(key, "key");
         return context.await("reading " + key, () -> context.call(session -> session.get(key, Read.LATEST)));
     }
 
     /** Reads the latest value of a key without blocking. The future completes on the callback executor. */
     public CompletableFuture<Optional<Entry>> getAsync(Key key) {
+        requireNonNull(key, "key");
         return context.onCallbackExecutor(context.call(session -> session.get(key, Read.LATEST)));
     }
 

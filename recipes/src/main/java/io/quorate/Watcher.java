@@ -33,7 +33,9 @@ public interface Watcher<T> extends AutoCloseable {
      * Returns the latest state, and waits for the first one at most for the given time.
      *
      * @throws TimeoutExceededException if the time is over, with the reason that is known
-     * @throws IllegalStateException if the watcher is closed, or this is an event loop, which would wait for itself
+     * @throws SessionClosedException if the client is closed, and no such state has arrived before
+     * @throws IllegalStateException if only the watcher is closed, or this is an event loop, which would wait for
+     *     itself
      * @throws InterruptedException if the thread is interrupted while it waits
      */
     default T await(Duration atMost) throws InterruptedException {
@@ -45,15 +47,17 @@ public interface Watcher<T> extends AutoCloseable {
      *
      * @param condition called by this thread, for the latest state and for each later one that arrives in time
      * @throws TimeoutExceededException if the time is over
-     * @throws IllegalStateException if the watcher is closed, or this is an event loop, which would wait for itself
+     * @throws SessionClosedException if the client is closed, and no such state has arrived before
+     * @throws IllegalStateException if only the watcher is closed, or this is an event loop, which would wait for
+     *     itself
      * @throws InterruptedException if the thread is interrupted while it waits
      */
     T await(Predicate<? super T> condition, Duration atMost) throws InterruptedException;
 
     /**
      * Returns a future of the first state from now on that meets a condition. It completes on the callback executor of
-     * the client, which also calls the condition, and fails with {@link IllegalStateException} if the watcher is
-     * closed. Cancelling it stops the waiting.
+     * the client, which also calls the condition, and fails with {@link SessionClosedException} if the client is
+     * closed, or with {@link IllegalStateException} if only the watcher is. Cancelling it stops the waiting.
      */
     CompletableFuture<T> awaitAsync(Predicate<? super T> condition);
 
@@ -62,7 +66,9 @@ public interface Watcher<T> extends AutoCloseable {
      * each later one, one call at a time and in order. States that arrive while it works are merged into one change. If
      * it throws, the exception is logged.
      *
-     * @return closes to forget the listener
+     * @return closes to forget the listener, and the calls that are waiting for it
+     * @throws SessionClosedException if the client is closed
+     * @throws IllegalStateException if only the watcher is closed
      */
     Subscription onChange(Consumer<? super Change<T>> listener);
 

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 
 /**
- * The daemon threads of a client. They run the bodies of elections, the callbacks unless the user has brought an
+ * The daemon threads of a client. They run the tasks of elections, the callbacks unless the user has brought an
  * executor, and the delays that no session can count. A thread starts when a task needs it, and ends when it has been
  * idle for a while.
  */
@@ -75,7 +75,7 @@ final class CallbackThreads {
         return Thread.currentThread() instanceof CallbackThread thread && thread.pool == this;
     }
 
-    /** Takes no more callbacks; those that were handed over run to their end. */
+    /** Takes no more callbacks; those that were submitted run to their end. */
     void shutdown() {
         timer.shutdownNow();
         callbacks.beforeShutdown();

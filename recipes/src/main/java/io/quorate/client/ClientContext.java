@@ -8,6 +8,7 @@ import io.quorate.Key;
 import io.quorate.QuorateListener;
 import io.quorate.Subscription;
 import io.quorate.internal.Durations;
+import io.quorate.internal.EscapingLogger;
 import io.quorate.recipe.CallbackExecutor;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeKeys;
@@ -19,10 +20,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /** Gives recipes access to the parts of one client. Safe for use by many threads. */
 final class ClientContext implements RecipeContext {
@@ -35,6 +38,8 @@ final class ClientContext implements RecipeContext {
             Executor taskExecutor,
             Delays delays) {}
 
+    private static final Logger log = EscapingLogger.of(ClientContext.class);
+
     private final Services services;
     private final SessionSource sessions;
     private final Events events;
@@ -44,6 +49,7 @@ final class ClientContext implements RecipeContext {
     private final @Nullable ClientContext parent;
 
     private final Map<Class<?>, Object> shared = new ConcurrentHashMap<>();
+    private final ReentrantLock creating = new ReentrantLock();
 
     ClientContext(Services services, Events events, CloseActions closeActions) {
         this(services, events, closeActions, null);
@@ -78,6 +84,7 @@ final class ClientContext implements RecipeContext {
 
     @Override
     public Key key(Key root, String name, String longestPath) {
+        requireNonNull(root, "root");
         requireNonNull(name, "name");
         ensureRoomForTickets(name, root + "/" + name + longestPath);
         Key key = RecipeKeys.of(root, name);
@@ -111,7 +118,7 @@ final class ClientContext implements RecipeContext {
 
     @Override
     public <T> CompletableFuture<T> call(Function<Session, CompletableFuture<T>> operation) {
-        return sessions.call(operation);
+        return sessions.call(requireNonNull(operation, "operation"));
     }
 
     @Override
@@ -153,7 +160,16 @@ final class ClientContext implements RecipeContext {
 
     @Override
     public Subscription schedule(Duration delay, Runnable task) {
-        return services.delays().scheduleWithRetry(task, Durations.capped(delay));
+        requireNonNull(task, "task");
+        return services.delays().scheduleWithRetry(() -> runLogged(task), Durations.capped(delay));
+    }
+
+    private static void runLogged(Runnable task) {
+        try {
+            task.run();
+        } catch (Throwable e) {
+            log.error("A scheduled task of a recipe threw", e);
+        }
     }
 
     @Override
@@ -163,7 +179,7 @@ final class ClientContext implements RecipeContext {
 
     @Override
     public void emit(QuorateListener.Event event) {
-        events.emit(event);
+        events.emit(requireNonNull(event, "event"));
     }
 
     @Override
@@ -172,7 +188,22 @@ final class ClientContext implements RecipeContext {
             return parent.shared(type, factory);
         }
         Object known = shared.get(type);
-        return type.cast(known != null ? known : shared.computeIfAbsent(type, missing -> factory.apply(this)));
+        return type.cast(known != null ? known : create(type, factory));
+    }
+
+    /** Does not use {@code computeIfAbsent}, because a factory may ask for other shared objects. */
+    private Object create(Class<?> type, Function<RecipeContext, ?> factory) {
+        creating.lock();
+        try {
+            Object instance = shared.get(type);
+            if (instance == null) {
+                instance = factory.apply(this);
+                shared.put(type, instance);
+            }
+            return instance;
+        } finally {
+            creating.unlock();
+        }
     }
 
     @Override

@@ -5,9 +5,9 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.Subscription;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.recipe.RecipeContext;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -44,21 +44,23 @@ final class CloseActions {
     private static final class Step {
 
         private final ReentrantLock lock = new ReentrantLock();
-        private final Set<Supplier<? extends CompletableFuture<?>>> actions = new LinkedHashSet<>();
+        private final Map<Object, Supplier<? extends CompletableFuture<?>>> actions = new LinkedHashMap<>();
         private volatile boolean hasBegun;
 
         Subscription add(Supplier<? extends CompletableFuture<?>> action) {
             requireNonNull(action, "action");
-            if (!locked(() -> !hasBegun && actions.add(action)) && hasBegun) {
+            // The same action may be added twice.
+            Object registration = new Object();
+            if (!locked(() -> !hasBegun && actions.put(registration, action) == null)) {
                 var unused = begin(action);
             }
-            return () -> locked(() -> actions.remove(action));
+            return () -> locked(() -> actions.remove(registration));
         }
 
         CompletableFuture<Void> run() {
             List<Supplier<? extends CompletableFuture<?>>> all = locked(() -> {
                 hasBegun = true;
-                return List.copyOf(actions);
+                return List.copyOf(actions.values());
             });
             return CompletableFuture.allOf(all.stream().map(Step::begin).toArray(CompletableFuture<?>[]::new))
                     .exceptionally(failure -> null);
@@ -66,7 +68,7 @@ final class CloseActions {
 
         private static CompletableFuture<?> begin(Supplier<? extends CompletableFuture<?>> action) {
             try {
-                return action.get();
+                return requireNonNull(action.get(), "the future of an action");
             } catch (Throwable e) {
                 log.error("A recipe threw while its client was closing", e);
                 return CompletableFuture.completedFuture(null);

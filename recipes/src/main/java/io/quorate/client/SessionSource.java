@@ -36,7 +36,7 @@ import org.slf4j.Logger;
  * <p>A session is never replaced silently: what was held under the old one is lost, and only an operation that begins
  * afterwards asks for a new one. Safe for use by many threads.
  */
-public final class SessionSource {
+final class SessionSource {
 
     private static final Logger log = EscapingLogger.of(SessionSource.class);
 
@@ -50,9 +50,9 @@ public final class SessionSource {
     private volatile boolean closed;
 
     /**
-     * Creates it; nothing is opened before {@link #current()}.
+     * Creates a source that opens nothing before {@link #current()}.
      *
-     * @param time the user's scheduler, if it controls the time, as in a simulation. It lets the time pass while a
+     * @param time the user's event loop, if it controls the time, as in a simulation. It lets the time pass while a
      *     caller waits; {@code null} if there is none
      */
     SessionSource(Backend backend, SessionOptions options, Events events, @Nullable EventLoop time) {
@@ -101,6 +101,10 @@ public final class SessionSource {
                 result.completeExceptionally(Failures.of(unavailable));
                 return;
             }
+            if (result.isDone()) {
+                // The caller gave up while the session was opening.
+                return;
+            }
             CompletableFuture<T> answer;
             try {
                 answer = operation.apply(session);
@@ -135,8 +139,8 @@ public final class SessionSource {
     }
 
     /**
-     * Begins an operation that the caller will wait for, which carries the event loop of the open session, if there is
-     * one.
+     * Begins an operation that the caller will wait for, and runs the event loop of the open session meanwhile, if
+     * there is one.
      */
     <T> CompletableFuture<T> runUntil(Supplier<CompletableFuture<T>> operation, Duration atMost) {
         EventLoop own = time;
@@ -148,7 +152,7 @@ public final class SessionSource {
     }
 
     /**
-     * Lets the time pass until something is done, if a scheduler of the user's decides what time it is; does nothing
+     * Lets the time pass until something is done, if an event loop of the user's decides what time it is; does nothing
      * otherwise.
      */
     <T extends @Nullable Object> void letTimePass(CompletableFuture<T> until, Duration atMost) {
@@ -158,7 +162,7 @@ public final class SessionSource {
         }
     }
 
-    /** Returns what is measured with while there is no session, and what waits are measured with. */
+    /** Returns the clock for waits, and for all durations while there is no session. */
     Ticker ticker() {
         return ticker;
     }
@@ -191,19 +195,19 @@ public final class SessionSource {
     }
 
     /** Describes the backend. */
-    public CompletableFuture<BackendView> describe() {
+    CompletableFuture<BackendView> describe() {
         return backend.describe();
     }
 
     /** Lists the open sessions of all clients. It reads all entries. */
-    public CompletableFuture<List<OpenSession>> allSessions() {
+    CompletableFuture<List<OpenSession>> allSessions() {
         // The snapshot waits until the backend can answer, which then knows its sessions.
         return call(session -> session.snapshot(Key.ROOT)
                 .thenCompose(snapshot -> backend.sessions().thenApply(known -> SessionListing.of(known, snapshot))));
     }
 
     /** Ends the session of any client. */
-    public CompletableFuture<Void> endSession(SessionId session) {
+    CompletableFuture<Void> endSession(SessionId session) {
         return current().thenCompose(open -> backend.endSession(session));
     }
 
@@ -233,17 +237,22 @@ public final class SessionSource {
         CompletableFuture<Void> done = new CompletableFuture<>();
         try {
             session.eventLoop().execute(() -> {
-                try {
-                    beforeClose.forEach(action -> action.accept(session));
-                } finally {
-                    session.closeAsync().whenComplete((result, failure) -> done.complete(null));
-                }
+                beforeClose.forEach(action -> runLogged(action, session));
+                session.closeAsync().whenComplete((result, failure) -> done.complete(null));
             });
         } catch (RejectedExecutionException e) {
             // The session has ended already.
             return session.closeAsync();
         }
         return done;
+    }
+
+    private static void runLogged(Consumer<Session> action, Session session) {
+        try {
+            action.accept(session);
+        } catch (Throwable e) {
+            log.error("A recipe threw while its session was closing", e);
+        }
     }
 
     /** See {@link RecipeContext#beforeSessionCloses}. */

@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -123,6 +124,11 @@ public abstract class AbstractWatcher<T> extends Recipe implements Watcher<T> {
     }
 
     @Override
+    protected boolean mayWaitInClose() {
+        return false;
+    }
+
+    @Override
     protected RecipeState runningState() {
         return isConnected() ? RecipeState.ACTIVE : RecipeState.JOINING;
     }
@@ -149,6 +155,9 @@ public abstract class AbstractWatcher<T> extends Recipe implements Watcher<T> {
         requireNonNull(atMost, "atMost");
         context().ensureNotInEventLoop();
         long begun = context().ticker().nanos();
+        Supplier<TimeoutExceededException> timeout =
+                () -> new TimeoutExceededException("waiting for " + this, atMost, whyNotYet());
+        boolean isLastRound = false;
         while (true) {
             // First, so that a state that arrives while the condition runs is not missed.
             CompletableFuture<Boolean> change = new CompletableFuture<>();
@@ -159,12 +168,13 @@ public abstract class AbstractWatcher<T> extends Recipe implements Watcher<T> {
                     return state;
                 }
                 ensureOpen();
+                if (isLastRound) {
+                    // States may arrive faster than the condition runs, so that no wait ever times out.
+                    throw timeout.get();
+                }
                 Duration left = atMost.minusNanos(context().ticker().nanos() - begun);
-                context()
-                        .await(
-                                left,
-                                () -> change,
-                                () -> new TimeoutExceededException("waiting for " + this, atMost, whyNotYet()));
+                isLastRound = left.compareTo(Duration.ZERO) <= 0;
+                context().await(left, () -> change, timeout);
             } finally {
                 blocked.remove(change);
             }
@@ -277,6 +287,8 @@ public abstract class AbstractWatcher<T> extends Recipe implements Watcher<T> {
 
         @Override
         public void onClosed(QuorateException cause) {
+            // The backend was closed under an open client, which nothing else would show.
+            lastFailure = cause;
             var unused = closeAsync();
         }
     }

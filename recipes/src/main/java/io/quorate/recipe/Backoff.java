@@ -14,8 +14,13 @@ public final class Backoff {
      *
      * @param first the first pause; positive
      * @param longest at least the first
+     * @throws IllegalArgumentException if a pause is out of its range
      */
     public Backoff(Duration first, Duration longest) {
+        if (first.isNegative() || first.isZero() || longest.compareTo(first) < 0) {
+            throw new IllegalArgumentException("the first pause must be positive and at most the longest, but they are "
+                    + first + " and " + longest);
+        }
         this.first = first;
         this.longest = longest;
         this.next = first;

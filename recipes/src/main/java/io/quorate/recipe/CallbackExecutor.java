@@ -48,14 +48,14 @@ public interface CallbackExecutor extends Executor {
     }
 
     /**
-     * Delivers a grant on an executor. If the executor refuses, the sender takes it back, so that others do not wait.
+     * Delivers a grant on an executor. If the executor refuses, the sender releases it, so that others do not wait.
      *
      * @param what the grant, for the message of the failure
      * @param delivery runs on the executor
-     * @param takingBack runs in the call instead, with the failure that the receiver should get
+     * @param release runs in the call instead, with the failure that the receiver should get
      */
     static void deliver(
-            Executor executor, Object what, Runnable delivery, Consumer<BackendUnavailableException> takingBack) {
+            Executor executor, Object what, Runnable delivery, Consumer<BackendUnavailableException> release) {
         // An executor may run the task and throw all the same.
         AtomicBoolean decided = new AtomicBoolean();
         try {
@@ -66,9 +66,9 @@ public interface CallbackExecutor extends Executor {
             });
         } catch (Throwable e) {
             if (decided.compareAndSet(false, true)) {
-                takingBack.accept(new BackendUnavailableException(
+                release.accept(new BackendUnavailableException(
                         BackendUnavailableException.Reason.OVERLOADED,
-                        what + " was granted and given back, because the callback executor takes no tasks;"
+                        what + " was granted and released, because the callback executor takes no tasks;"
                                 + " try again, or use an executor that does not reject",
                         e));
             }

@@ -1,5 +1,7 @@
 package io.quorate.recipe;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.Bytes;
 import io.quorate.internal.PlainText;
 import java.util.Collections;
@@ -17,9 +19,14 @@ public final class Fields {
 
     private final Map<String, String> values = new LinkedHashMap<>();
 
-    /** Adds a field; line breaks and backslashes in the value are escaped. */
+    /**
+     * Adds a field.
+     *
+     * @param name a constant without equals signs and line breaks
+     * @param value any text
+     */
     public Fields put(String name, String value) {
-        values.put(name, value);
+        values.put(requireNonNull(name, "name"), requireNonNull(value, "value"));
         return this;
     }
 

@@ -43,8 +43,8 @@ public final class Listeners<E> {
      * @param executor runs one task at a time, in order
      */
     public Listeners(String description, Executor executor) {
-        this.description = description;
-        this.executor = executor;
+        this.description = requireNonNull(description, "description");
+        this.executor = requireNonNull(executor, "executor");
     }
 
     /** Adds a listener. If there is a state, the listener receives it first. */
@@ -78,7 +78,7 @@ public final class Listeners<E> {
 
     /** Replaces the state. A slow listener skips states, and always receives the latest one. */
     public void setState(E latest) {
-        state.set(latest);
+        state.set(requireNonNull(latest, "latest"));
         if (!registrations.isEmpty()) {
             deliverStateSoon();
         }
@@ -89,6 +89,7 @@ public final class Listeners<E> {
      * also one that is added later.
      */
     public void complete(E only) {
+        requireNonNull(only, "only");
         isComplete = true;
         if (state.compareAndSet(null, only)) {
             // Also without listeners: one that is added meanwhile then runs before the callbacks of later events.

@@ -1,5 +1,7 @@
 package io.quorate.recipe;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.CommitFailedException;
@@ -23,9 +25,10 @@ import org.slf4j.Logger;
 
 /**
  * Keeps one ticket in a queue: if the ticket is lost, because its session has expired or an operator deleted it,
- * another one takes its place.
+ * another one replaces it.
  *
- * <p>Confined to an executor that runs its tasks one at a time, but for {@link #ticket()} and {@link #lastFailure()}.
+ * <p>Confined to an executor that runs its tasks one at a time, except for {@link #ticket()} and
+ * {@link #lastFailure()}.
  */
 public final class PersistentTicket {
 
@@ -41,7 +44,7 @@ public final class PersistentTicket {
     private final Backoff rewriteDelays = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(10));
     private Bytes value;
 
-    /** The confirmed value of the ticket. */
+    /** The confirmed value of the ticket; {@code null} while that is unknown. */
     private @Nullable Bytes written;
 
     /** Completes when a ticket has the latest value. */
@@ -76,11 +79,11 @@ public final class PersistentTicket {
             Bytes value,
             Runnable onJoined) {
         this.serialExecutor = serialExecutor;
-        this.what = what;
-        this.queue = queue;
-        this.label = label;
-        this.value = value;
-        this.onJoined = onJoined;
+        this.what = requireNonNull(what, "what");
+        this.queue = requireNonNull(queue, "queue");
+        this.label = requireNonNull(label, "label");
+        this.value = requireNonNull(value, "value");
+        this.onJoined = requireNonNull(onJoined, "onJoined");
         this.sessions = new SessionLoop(context, serialExecutor, this::enqueue, this::warn);
         this.rewrite = new Timer(context, serialExecutor);
     }
@@ -129,7 +132,7 @@ public final class PersistentTicket {
         try {
             watch = on.watch(got.key(), Watch.Scope.ENTRY, new Presence(got));
         } catch (QuorateException e) {
-            ended(got, e);
+            watchEnded(got, e);
             return;
         }
         write();
@@ -138,7 +141,7 @@ public final class PersistentTicket {
 
     /** Replaces the value, now and in all later tickets. */
     public void update(Bytes replacement) {
-        value = replacement;
+        value = requireNonNull(replacement, "replacement");
         if (upToDate.isDone() && !ended) {
             upToDate = new CompletableFuture<>();
         }
@@ -161,6 +164,7 @@ public final class PersistentTicket {
             return;
         }
         writing = true;
+        written = null;
         Bytes sent = value;
         Failures.commit(on, Commit.builder().update(current.key(), sent).build())
                 .whenComplete((result, failure) -> serialExecutor.execute(() -> {
@@ -206,11 +210,11 @@ public final class PersistentTicket {
 
         @Override
         public void onEnd(QuorateException cause) {
-            serialExecutor.execute(() -> ended(watched, cause));
+            serialExecutor.execute(() -> watchEnded(watched, cause));
         }
     }
 
-    private void ended(Ticket watched, QuorateException cause) {
+    private void watchEnded(Ticket watched, QuorateException cause) {
         Session on = session;
         if (on == null || on.state().isTerminal() || !watched.equals(ticket)) {
             lost(watched);
@@ -241,7 +245,7 @@ public final class PersistentTicket {
     }
 
     /**
-     * Gives the ticket back and asks for no other. The future completes when it is gone or its session has ended; it
+     * Releases the ticket and asks for no other. The future completes when it is gone or its session has ended; it
      * never fails.
      */
     public CompletableFuture<Void> close() {

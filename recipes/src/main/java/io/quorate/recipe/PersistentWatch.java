@@ -1,5 +1,7 @@
 package io.quorate.recipe;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.Key;
 import io.quorate.QuorateException;
 import io.quorate.Subscription;
@@ -15,12 +17,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watch of one key, carried from session to session: whenever there is none, it is set on the client's next one.
+ * Watches one key from session to session: when a session ends, the watch continues on the client's next one.
  *
  * <p>A new session knows nothing of what the one before has seen, and may be served by a member that lags behind. So it
  * reads the key once as it is now, after which nothing older can arrive, before it watches.
  *
- * <p>Confined to an executor that runs its tasks one at a time, but for {@link #isConnected()}.
+ * <p>Confined to an executor that runs its tasks one at a time, except for {@link #isConnected()}.
  */
 public final class PersistentWatch {
 
@@ -29,13 +31,13 @@ public final class PersistentWatch {
         /** Brings the view up to date. An initial batch carries the whole state. */
         void onBatch(WatchBatch batch);
 
-        /** There is a session; a status that its predecessor owned is gone. */
+        /** Reports a session, before its first batch. The entries that an earlier session owned are gone. */
         default void onSession(Session session) {}
 
-        /** The backend cannot be reached, or refuses; another attempt follows. */
+        /** Reports that the backend cannot be reached, or refuses. Another attempt follows. */
         void onUnavailable(QuorateException cause);
 
-        /** The client is closed; nothing follows. */
+        /** Reports that the client or its backend is closed. Nothing follows. */
         void onClosed(QuorateException cause);
     }
 
@@ -46,7 +48,7 @@ public final class PersistentWatch {
     private final SessionLoop sessions;
 
     /** Whether the next batch must not be older than a state that is known already. */
-    private boolean began;
+    private boolean needsLatest;
 
     private @Nullable Subscription watch;
     private volatile @Nullable Session current;
@@ -58,9 +60,9 @@ public final class PersistentWatch {
      */
     public PersistentWatch(RecipeContext context, Executor executor, Key key, Watch.Scope scope, Listener listener) {
         this.executor = executor;
-        this.key = key;
-        this.scope = scope;
-        this.listener = listener;
+        this.key = requireNonNull(key, "key");
+        this.scope = requireNonNull(scope, "scope");
+        this.listener = requireNonNull(listener, "listener");
         this.sessions = new SessionLoop(context, executor, this::connected, this::unavailable);
     }
 
@@ -71,7 +73,7 @@ public final class PersistentWatch {
     }
 
     void requireLatest() {
-        began = true;
+        needsLatest = true;
     }
 
     /** Asks for a session and watches on it. */
@@ -97,7 +99,7 @@ public final class PersistentWatch {
 
     private void connected(Session session) {
         listener.onSession(session);
-        if (!began || key.isRoot()) {
+        if (!needsLatest || key.isRoot()) {
             watch(session);
             return;
         }
@@ -145,7 +147,7 @@ public final class PersistentWatch {
             if (sessions.isClosed() || batch == null) {
                 return;
             }
-            began = true;
+            needsLatest = true;
             sessions.succeeded();
             current = session;
             listener.onBatch(batch);
@@ -153,10 +155,10 @@ public final class PersistentWatch {
 
         @Override
         public void onEnd(QuorateException cause) {
-            executor.execute(() -> over(cause));
+            executor.execute(() -> ended(cause));
         }
 
-        private void over(QuorateException cause) {
+        private void ended(QuorateException cause) {
             watch = null;
             current = null;
             if (session.state().isTerminal()) {

@@ -13,12 +13,12 @@ import java.util.function.Function;
  */
 public interface Projection<T> {
 
-    /** Returns the state of a place where nothing has ever been. */
+    /** Returns the state of a key where nothing has ever been. Any thread may call it. */
     T empty();
 
     /**
      * Applies a batch and returns the state at its revision, or the same object as before if the batch changes nothing
-     * in it.
+     * in it. Must not throw: any client can write any data, so skip what does not decode.
      */
     T apply(WatchBatch batch);
 

@@ -33,7 +33,7 @@ public abstract class Recipe implements RecipeHandle {
     private final RecipeContext context;
     private final String name;
     private final String description;
-    private final Executor serialExecutor;
+    private final SerialExecutor serialExecutor;
     private final Executor callbacks;
     private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.NEW);
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
@@ -51,7 +51,7 @@ public abstract class Recipe implements RecipeHandle {
     protected Recipe(RecipeHost host, String kind, String name) {
         this.context = host.context();
         this.name = requireNonNull(name, "name");
-        this.description = printable(kind + " '" + name + "'");
+        this.description = printable(requireNonNull(kind, "kind") + " '" + name + "'");
         this.serialExecutor = new SerialExecutor(description, Runnable::run);
         this.callbacks = new SerialExecutor(description, context.callbackExecutor());
     }
@@ -83,7 +83,10 @@ public abstract class Recipe implements RecipeHandle {
         return CompletableFuture.completedFuture(null);
     }
 
-    /** Returns whether {@link #close()} may wait on this thread. Override it to exclude the threads of own tasks. */
+    /**
+     * Returns whether {@link #close()} may wait on this thread. Override it to exclude the threads of own tasks. The
+     * serial executor never waits.
+     */
     protected boolean mayWaitInClose() {
         return context.mayBlock();
     }
@@ -144,7 +147,7 @@ public abstract class Recipe implements RecipeHandle {
         return new Listeners<>(description, callbacks);
     }
 
-    /** Continues on the serial executor when a future completes, with its result or with its failure. */
+    /** Continues on the serial executor when a future completes, even if the recipe is closed by then. */
     protected final <T extends @Nullable Object> void then(
             CompletableFuture<T> future, Consumer<? super T> onResult, Consumer<? super QuorateException> onFailure) {
         var unused = future.whenComplete((result, failure) -> serialExecutor.execute(() -> {
@@ -204,7 +207,7 @@ public abstract class Recipe implements RecipeHandle {
     public final void close() {
         beforeClose();
         closeOnce();
-        if (!stopped.isDone() && mayWaitInClose()) {
+        if (!stopped.isDone() && !serialExecutor.isCurrent() && mayWaitInClose()) {
             try {
                 context.awaitForever(stopped::copy);
             } catch (InterruptedException e) {
@@ -223,8 +226,8 @@ public abstract class Recipe implements RecipeHandle {
         CompletableFuture<?> entries = CompletableFuture.completedFuture(null);
         CompletableFuture<?> tasks = entries;
         try {
-            entries = onClose();
-            tasks = whenStopped();
+            entries = requireNonNull(onClose(), "the result of onClose");
+            tasks = requireNonNull(whenStopped(), "the result of whenStopped");
         } finally {
             // A subclass that throws must not keep the client from closing.
             CompletableFuture<?> first = tasks.handle((done, failure) -> stopped.complete(null));

@@ -1,5 +1,7 @@
 package io.quorate.recipe;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.Entry;
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;
@@ -81,6 +83,9 @@ public interface RecipeContext extends RecipeHost {
     /**
      * Runs an operation on the open session. If that session expires before the operation has an effect, it runs again
      * on the next one. Cancelling the returned future cancels the operation.
+     *
+     * @param operation if its future fails with anything but a {@link io.quorate.QuorateException}, the result is an
+     *     {@link OutcomeUnknownException}
      */
     <T> CompletableFuture<T> call(Function<Session, CompletableFuture<T>> operation);
 
@@ -96,6 +101,9 @@ public interface RecipeContext extends RecipeHost {
 
     /** Changes an entry as {@link #update(Key, Function)} does, and runs the function on an executor. */
     default <T> CompletableFuture<T> update(Key key, Executor executor, Function<Optional<Entry>, Update<T>> change) {
+        requireNonNull(key, "key");
+        requireNonNull(executor, "executor");
+        requireNonNull(change, "change");
         CompletableFuture<T> result = new CompletableFuture<>();
         Update.run(this, key, Read.SYNCED, executor, change, result);
         return result;
@@ -209,11 +217,11 @@ public interface RecipeContext extends RecipeHost {
     Ticker ticker();
 
     /**
-     * Runs a task once after a delay on {@link #ticker()}, unless the client has closed by then. A recipe usually
-     * prefers a {@link Timer}.
+     * Runs a task once after a delay on {@link #ticker()}. A client that closes may drop it. A recipe usually prefers a
+     * {@link Timer}.
      *
      * @param delay not negative; of any length
-     * @param task runs on a thread of the client, and must not block
+     * @param task runs on a thread of the client, and must not block. If it throws, the exception is logged
      * @return closes to cancel the task
      */
     Subscription schedule(Duration delay, Runnable task);
@@ -231,8 +239,7 @@ public interface RecipeContext extends RecipeHost {
     /**
      * Returns the client's only instance of a class, for state that all its recipes of one kind share.
      *
-     * @param factory creates the instance at the first call. It receives the client's own context, and must not call
-     *     this method
+     * @param factory creates the instance at the first call. It receives the client's own context, and must not block
      */
     <T> T shared(Class<T> type, Function<RecipeContext, T> factory);
 

@@ -23,7 +23,8 @@ public interface RecipeHandle extends AutoCloseable {
 
     /**
      * Closes the recipe without blocking. Idempotent. The future completes when its work has stopped and its entries
-     * are gone, or their session has ended. It never fails.
+     * are gone, or their session has ended. It never fails. It may complete on an event loop, so what depends on it
+     * must not block.
      */
     CompletableFuture<Void> closeAsync();
 

@@ -1,7 +1,7 @@
 package io.quorate.recipe;
 
 /**
- * Where a recipe that works in the background stands. {@link RecipeHandle#lastFailure()} says why it is not
+ * The state of a recipe that works in the background. {@link RecipeHandle#lastFailure()} says why it is not
  * {@link #ACTIVE}.
  */
 public enum RecipeState {
@@ -9,14 +9,14 @@ public enum RecipeState {
     NEW,
     /** Started, but other clients do not see it yet, or no longer. It keeps trying. */
     JOINING,
-    /** It takes part. A candidate is active both while it waits and while it leads. */
+    /** Takes part. A candidate is active both while it waits and while it leads. */
     ACTIVE,
-    /** It takes part, but some of its work keeps failing. */
+    /** Takes part, but some of its work keeps failing. */
     DEGRADED,
-    /** It has given up, or cannot take part as it is configured. */
+    /** Has given up, or cannot take part as it is configured. */
     FAILED,
-    /** It was closed, or its client was, and it is still stopping its work. */
+    /** Closed by itself or with its client, and still stopping its work. */
     CLOSING,
-    /** It has ended. Terminal. */
+    /** Has ended. Terminal. */
     CLOSED
 }

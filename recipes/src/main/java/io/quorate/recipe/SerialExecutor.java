@@ -1,5 +1,7 @@
 package io.quorate.recipe;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.internal.EscapingLogger;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -12,8 +14,8 @@ import org.slf4j.Logger;
  * Runs the callbacks of one handle on an executor, one at a time and in order.
  *
  * <p>A callback that throws is logged with the name of the handle and does not keep the next one from running. If the
- * executor refuses to run them, the callbacks wait and run with the next one. The caller that hands a callback over
- * never sees a failure of the user's code.
+ * executor refuses to run them, the callbacks wait and run with the next one. The caller that submits a callback never
+ * sees a failure of the user's code.
  */
 public final class SerialExecutor implements Executor {
 
@@ -24,17 +26,23 @@ public final class SerialExecutor implements Executor {
     private final ReentrantLock lock = new ReentrantLock();
     private final Queue<Runnable> tasks = new ArrayDeque<>();
 
-    /** The run that was handed over to the executor and has not ended. */
+    /** The run that was submitted to the executor and has not ended. */
     private @Nullable Drain current;
 
-    /** Creates it for the handle of the given name. */
+    /**
+     * Creates a queue without tasks.
+     *
+     * @param name the owner of the tasks, for the log
+     * @param executor lends its threads; {@code Runnable::run} uses those that submit the tasks
+     */
     public SerialExecutor(String name, Executor executor) {
-        this.name = name;
-        this.executor = executor;
+        this.name = requireNonNull(name, "name");
+        this.executor = requireNonNull(executor, "executor");
     }
 
     @Override
     public void execute(Runnable task) {
+        requireNonNull(task, "task");
         Drain next;
         lock.lock();
         try {
@@ -56,10 +64,22 @@ public final class SerialExecutor implements Executor {
         }
     }
 
+    /** Returns whether the calling thread is inside a task of this executor. */
+    @SuppressWarnings("ReferenceEquality") // Threads have no other equality.
+    boolean isCurrent() {
+        lock.lock();
+        try {
+            return current != null && current.thread == Thread.currentThread();
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** One run through the callbacks that wait, until there are none. */
     private final class Drain implements Runnable {
 
-        private boolean begun;
+        /** The thread of this run, once it has begun. */
+        private @Nullable Thread thread;
 
         @Override
         public void run() {
@@ -79,7 +99,7 @@ public final class SerialExecutor implements Executor {
                     // The executor has refused this run, and takes it all the same.
                     return null;
                 }
-                begun = true;
+                thread = Thread.currentThread();
                 Runnable task = tasks.poll();
                 if (task == null) {
                     current = null;
@@ -94,7 +114,7 @@ public final class SerialExecutor implements Executor {
         private boolean withdraw() {
             lock.lock();
             try {
-                if (begun) {
+                if (thread != null) {
                     return false;
                 }
                 current = null;

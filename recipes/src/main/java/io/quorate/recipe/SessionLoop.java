@@ -1,5 +1,7 @@
 package io.quorate.recipe;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.QuorateException;
 import io.quorate.SessionClosedException;
 import io.quorate.SessionExpiredException;
@@ -25,6 +27,7 @@ public final class SessionLoop {
     private final Timer timer;
     private final Backoff backoff = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(10));
     private volatile @Nullable QuorateException lastFailure;
+    private boolean isConnecting;
     private boolean isClosed;
 
     /**
@@ -42,19 +45,21 @@ public final class SessionLoop {
             Consumer<QuorateException> onFailure) {
         this.context = context;
         this.executor = executor;
-        this.onSession = onSession;
-        this.onFailure = onFailure;
+        this.onSession = requireNonNull(onSession, "onSession");
+        this.onFailure = requireNonNull(onFailure, "onFailure");
         this.timer = new Timer(context, executor);
     }
 
-    /** Asks for the open session, or for a new one. */
+    /** Asks for the open session, or for a new one. Does nothing while such a request is under way. */
     public void connect() {
-        if (isClosed) {
+        if (isClosed || isConnecting) {
             return;
         }
+        isConnecting = true;
         timer.cancel();
         var unused = context.session()
                 .whenComplete((session, failure) -> executor.execute(() -> {
+                    isConnecting = false;
                     if (isClosed) {
                         return;
                     }
@@ -76,12 +81,12 @@ public final class SessionLoop {
         }
     }
 
-    /** Reports that the work has failed. The loop begins it again. */
+    /** Reports that the work has failed. The loop begins it again, once, however many failures follow meanwhile. */
     public void retry(QuorateException cause) {
         if (cause instanceof SessionExpiredException
                 || (context.isClosed() && cause instanceof SessionClosedException)) {
             connect();
-        } else if (!isClosed) {
+        } else if (!isClosed && !isConnecting) {
             pause(cause);
         }
     }

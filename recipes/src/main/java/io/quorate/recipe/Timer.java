@@ -1,5 +1,7 @@
 package io.quorate.recipe;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.Subscription;
 import io.quorate.internal.Durations;
 import io.quorate.spi.Session;
@@ -23,7 +25,7 @@ public final class Timer {
      */
     public Timer(RecipeContext context, Executor executor) {
         this.scheduler = context::schedule;
-        this.executor = executor;
+        this.executor = requireNonNull(executor, "executor");
     }
 
     /**
@@ -39,19 +41,20 @@ public final class Timer {
                 return () -> {};
             }
         };
-        this.executor = executor;
+        this.executor = requireNonNull(executor, "executor");
     }
 
     /**
      * Replaces the task.
      *
-     * @param delay not negative
+     * @param delay of any length; a negative one counts as zero
      */
     public void set(Duration delay, Runnable task) {
+        requireNonNull(task, "task");
         cancel();
         long own = generation;
         pending = scheduler.apply(
-                delay,
+                delay.isNegative() ? Duration.ZERO : delay,
                 () -> executor.execute(() -> {
                     // The task may have been replaced while it waited for the executor.
                     if (own == generation) {

@@ -52,10 +52,17 @@ public final class Update<T> {
         return new Update<>(null, false, List.of(), result);
     }
 
-    /** Returns the same decision under one more guard. If the guard fails, so does the update. */
+    /**
+     * Returns the same decision under one more guard. If the guard fails, so does the update. A decision that changes
+     * nothing sends no commit, and so checks no guard.
+     */
     public Update<T> guardedBy(Guard guard) {
         return new Update<>(
-                value, deletes, Stream.concat(guards.stream(), Stream.of(guard)).toList(), result);
+                value,
+                deletes,
+                Stream.concat(guards.stream(), Stream.of(requireNonNull(guard, "guard")))
+                        .toList(),
+                result);
     }
 
     /** Reads, decides and commits until no other client was faster, or until the result is cancelled. */

@@ -208,6 +208,9 @@ final class HostileCaller {
         if (known.containsKey(type)) {
             return known.get(type);
         }
+        if (type == Key.class) {
+            return Key.of(NAME);
+        }
         if (type.isAssignableFrom(List.class)) {
             return List.of(text, text + "2");
         }
