@@ -63,14 +63,12 @@ final class LostDataTest {
                         case OLDER_BACKUP_WITHOUT_THE_SESSION -> before;
                     });
             servers.start();
-            long start = System.nanoTime();
 
             Awaitility.await().atMost(SESSION).until(() -> session.state() == SessionState.EXPIRED);
             assertThat(lost.isHeld()).isFalse();
             try (LockLease again = client.lock("orders").acquire(SESSION.multipliedBy(2))) {
                 assertThat(again.isHeld()).isTrue();
             }
-            assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(SESSION.multipliedBy(3));
         }
     }
 

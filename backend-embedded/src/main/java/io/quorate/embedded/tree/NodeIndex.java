@@ -28,6 +28,11 @@ final class NodeIndex {
         return size;
     }
 
+    /** Returns the number of nodes in the table. The others are in the overflow map, and no probe passes them. */
+    int tableSize() {
+        return size - overflow.size();
+    }
+
     @Nullable
     Znode find(String path) {
         int hash = path.hashCode();

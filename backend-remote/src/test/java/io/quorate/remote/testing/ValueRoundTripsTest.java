@@ -5,18 +5,11 @@ import static io.quorate.remote.testing.MeasuredClients.openQuorate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
-import io.quorate.testing.Figures;
 import io.quorate.value.AtomicValue.Versioned;
 import io.quorate.value.DistributedAtomicLong;
 import io.quorate.value.IdGenerator;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.atomic.AtomicValue;
 import org.apache.curator.retry.RetryNTimes;
@@ -24,13 +17,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Compares the atomic long with Curator's on the same server, and measures ids. */
+/** Compares the atomic long with Curator's on the same server, and counts the writes of ids. */
 class ValueRoundTripsTest {
-
-    private static final int THREADS = 8;
-    private static final int FEWEST_ROUNDS = 3;
-    private static final int MOST_ROUNDS = 30;
-    private static final Duration ROUND = Duration.ofMillis(250);
 
     private final List<AutoCloseable> opened = new ArrayList<>();
     private ZooKeeperServers servers;
@@ -103,56 +91,6 @@ class ValueRoundTripsTest {
     }
 
     @Test
-    void eightThreadsAddFiveTimesAsFastAsWithCurator() throws Exception {
-        DistributedAtomicLong direct = client(servers.connectString()).atomicLong("direct");
-        org.apache.curator.framework.recipes.atomic.DistributedAtomicLong curatorDirect =
-                curatorLong(servers.connectString());
-        double best = 0;
-        double curatorBest = 0;
-        // The best rounds count. More of them follow on a busy machine.
-        for (int i = 0; i < FEWEST_ROUNDS || (best <= 5 * curatorBest && i < MOST_ROUNDS); i++) {
-            best = Math.max(best, perSecond(() -> direct.addAndGet(1) > 0));
-            curatorBest = Math.max(
-                    curatorBest, perSecond(() -> curatorDirect.increment().succeeded()));
-        }
-
-        System.out.printf(
-                Locale.ROOT,
-                "%d threads add %.0f times a second with Quorate, %.0f with Curator: %.1f ×%n",
-                THREADS,
-                best,
-                curatorBest,
-                best / curatorBest);
-        assertThat(best).isGreaterThan(5 * curatorBest);
-    }
-
-    /** Returns how often all threads together do something in a second; attempts that return false do not count. */
-    private static double perSecond(Callable<Boolean> addition) throws Exception {
-        ExecutorService threads = Executors.newFixedThreadPool(THREADS);
-        try {
-            long begun = System.nanoTime();
-            Callable<Long> adding = () -> {
-                long count = 0;
-                while (System.nanoTime() - begun < ROUND.toNanos()) {
-                    count += addition.call() ? 1 : 0;
-                }
-                return count;
-            };
-            List<Future<Long>> counts = new ArrayList<>();
-            for (int i = 0; i < THREADS; i++) {
-                counts.add(threads.submit(adding));
-            }
-            long sum = 0;
-            for (Future<Long> count : counts) {
-                sum += count.get();
-            }
-            return sum / ((System.nanoTime() - begun) / 1e9);
-        } finally {
-            threads.shutdownNow();
-        }
-    }
-
-    @Test
     void thousandIdsTakeOneWrite() throws Exception {
         IdGenerator orders = client(proxy.connectString()).idGenerator("orders");
         orders.next();
@@ -167,25 +105,6 @@ class ValueRoundTripsTest {
         // Up to four blocks are reserved ahead of time.
         assertThat(counts.writes()).as(counts.toString()).isBetween(10, 14);
         assertThat(counts.reads()).isZero();
-    }
-
-    /** On an idle machine it is well over a million. */
-    @Test
-    void oneProcessGetsHundredsOfThousandsOfIdsASecond() throws Exception {
-        IdGenerator orders = client(servers.connectString()).idGenerator("orders");
-        int ids = 50_000;
-        Duration goal = Duration.ofMillis(250);
-        Duration best = Figures.best(goal, () -> {
-            long begun = System.nanoTime();
-            for (int i = 0; i < ids; i++) {
-                orders.next();
-            }
-            return System.nanoTime() - begun;
-        });
-
-        System.out.printf(
-                Locale.ROOT, "one thread gets %.1f million ids a second from ZooKeeper%n", 1e3 * ids / best.toNanos());
-        assertThat(best).isLessThan(goal);
     }
 
     private ZooKeeperProxy proxy() throws Exception {

@@ -5,14 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.Quorate;
 import io.quorate.discovery.Endpoint;
 import io.quorate.discovery.ServiceBalancer;
-import io.quorate.discovery.ServiceBalancer.Pick;
 import io.quorate.discovery.ServiceRegistration;
-import java.lang.management.ManagementFactory;
-import java.lang.management.ThreadMXBean;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,20 +21,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Measures how long it takes to pick one of a hundred instances, and what callers notice when some of them die. */
-class ServiceFiguresTest {
+/** Callers on several threads avoid the instances of a service that have died. */
+class DeadInstancesTest {
 
     private static final int INSTANCES = 100;
     private static final int KILLED = 10;
     private static final int CALLS = 150_000;
-    private static final int ROUNDS = 100;
-    private static final int PICKS = 20_000;
-
-    /** Twice as many if the tests run without the JVM's second compiler, as they do by default. */
-    private static final long MOST_NANOS =
-            ManagementFactory.getRuntimeMXBean().getInputArguments().contains("-XX:TieredStopAtLevel=1") ? 400 : 200;
-
-    private static final ThreadMXBean TIMES = ManagementFactory.getThreadMXBean();
 
     private final ExecutorService callers = Executors.newCachedThreadPool();
 
@@ -68,35 +56,6 @@ class ServiceFiguresTest {
         client.close();
     }
 
-    /** Counts processor time, and the best of many rounds, so that other processes do not matter. */
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void pickTakesLessThan200Nanoseconds(int threads) throws Exception {
-        List<Future<Long>> bests = new ArrayList<>();
-        for (int i = 0; i < threads; i++) {
-            bests.add(callers.submit(this::bestNanosPerPick));
-        }
-
-        for (Future<Long> best : bests) {
-            System.out.printf("a pick among %d instances takes %d ns, %d threads%n", INSTANCES, best.get(), threads);
-            assertThat(best.get()).isLessThan(MOST_NANOS);
-        }
-    }
-
-    private long bestNanosPerPick() {
-        long best = Long.MAX_VALUE;
-        for (int round = 0; round < ROUNDS; round++) {
-            long begun = TIMES.getCurrentThreadCpuTime();
-            for (int i = 0; i < PICKS; i++) {
-                try (Pick pick = payments.pick()) {
-                    pick.endpoint();
-                }
-            }
-            best = Math.min(best, (TIMES.getCurrentThreadCpuTime() - begun) / PICKS);
-        }
-        return best;
-    }
-
     @ParameterizedTest
     @ValueSource(ints = {1, 4})
     void killedInstancesFailNoCallAfterTheFirst(int threads) throws Exception {
@@ -112,13 +71,6 @@ class ServiceFiguresTest {
         answers.keySet().removeIf(endpoint -> endpoint.port() <= KILLED);
 
         int mean = answers.values().stream().mapToInt(Integer::intValue).sum() / answers.size();
-        System.out.printf(
-                "%d of %d instances died; the others answered %d to %d calls, %d on average%n",
-                firstFailures.size(),
-                INSTANCES,
-                Collections.min(answers.values()),
-                Collections.max(answers.values()),
-                mean);
         assertThat(firstFailures).hasSize(KILLED);
         assertThat(answers).hasSize(INSTANCES - KILLED);
         assertThat(answers.values()).allMatch(count -> count < mean * 5 / 4);

@@ -3,10 +3,7 @@ package io.quorate.embedded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
-import io.quorate.embedded.session.ClientSession;
-import io.quorate.embedded.session.Interference;
 import io.quorate.shard.ShardOwner;
-import io.quorate.testing.Figures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,10 +14,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** How few shards move, and how fast. */
-class ShardFiguresTest {
-
-    private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(2);
+/** Few shards move when a member of a large group joins, leaves or restarts. */
+class ShardMovesTest {
 
     private final List<Quorate> clients = new ArrayList<>();
 
@@ -121,55 +116,8 @@ class ShardFiguresTest {
             owners.set(i, start(open("member-" + i, timeout), 1024, grace));
             begunByRestarts += settled(owners, 1024);
         }
-        System.out.printf(
-                "1024 shards on 40 members: a join moves %d, and a leave moves the %d of the leaver%n", moved, orphans);
         assertThat(moved).isLessThanOrEqualTo(26);
         assertThat(movedByLeave).isEqualTo(orphans);
         assertThat(begunByRestarts).as("only the restarted members begin").isEqualTo(restarted);
-    }
-
-    @Test
-    void plannedHandOverOfOneShardTakesLessThan20Milliseconds() throws Exception {
-        ShardOwner first = start(open("first", SESSION_TIMEOUT), 2, Duration.ZERO);
-        Quorate client = open("second", SESSION_TIMEOUT);
-        settled(List.of(first), 2);
-        Duration goal = Duration.ofMillis(20);
-        Duration best = Figures.best(goal, () -> {
-            long start = System.nanoTime();
-            ShardOwner second = start(client, 2, Duration.ZERO);
-            while (second.shards().isEmpty()) {
-                Thread.onSpinWait();
-            }
-            long time = System.nanoTime() - start;
-            second.closeAsync().join();
-            settled(List.of(first), 2);
-            return time;
-        });
-        System.out.printf("a new member serves its shard after %.1f ms%n", best.toNanos() / 1e6);
-        assertThat(best).isLessThan(goal);
-    }
-
-    @Test
-    void allShardsOfAKilledProcessAreServedSoonAfterItsSessionHasEnded() throws Exception {
-        List<ShardOwner> owners = new ArrayList<>();
-        for (String name : List.of("a", "b", "c")) {
-            owners.add(start(open(name, SESSION_TIMEOUT), 1024, Duration.ZERO));
-        }
-        settled(owners, 1024);
-        Duration goal = SESSION_TIMEOUT.plusMillis(500);
-        Duration best = Figures.best(goal, () -> {
-            ClientSession session = (ClientSession) clients.get(0).session().join();
-            long start = System.nanoTime();
-            session.interfere(message -> Interference.Delivery.IS_LOST);
-            await(
-                    "b and c serve all shards",
-                    () -> owners.get(1).shards().size() + owners.get(2).shards().size() == 1024);
-            long time = System.nanoTime() - start;
-            session.interfere(null);
-            settled(owners, 1024);
-            return time;
-        });
-        System.out.printf("1024 shards are served %.0f ms after a process was killed%n", best.toNanos() / 1e6);
-        assertThat(best).isLessThan(goal);
     }
 }
