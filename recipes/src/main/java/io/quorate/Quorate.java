@@ -416,10 +416,10 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     /**
      * Closes the client as {@link #closeAsync()} does and waits for its threads to end: for bodies of elections as long
      * as their {@linkplain LeaderElection.Builder#closeTimeout close timeout}, for registrations as long as their
-     * {@linkplain RegistrationOptions#drainTime() drain time}, for anything else that still runs until the operation
-     * timeout is over. Callable from any thread; from a callback or an event loop it does not wait. With the backend
-     * down it returns after the connection timeout at most; the backend then frees what was held when the session
-     * expires there.
+     * {@linkplain ServiceRegistration.Builder#drainTime drain time}, for anything else that still runs until the
+     * operation timeout is over. Callable from any thread; from a callback or an event loop it does not wait. With the
+     * backend down it returns after the connection timeout at most; the backend then frees what was held when the
+     * session expires there.
      */
     @Override
     public void close() {

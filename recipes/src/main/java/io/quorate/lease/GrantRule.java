@@ -2,6 +2,7 @@ package io.quorate.lease;
 
 import io.quorate.Entry;
 import io.quorate.QuorateException;
+import io.quorate.internal.Printable;
 import io.quorate.spi.QueueEntry;
 import java.util.List;
 import java.util.Optional;
@@ -49,7 +50,12 @@ public interface GrantRule {
      * @param setting the {@linkplain WaitQueue.Builder#setting entry} on which the rule depends; empty if there is
      *     none, or if the session has not read it yet
      */
-    record QueueState(String label, List<QueueEntry> ahead, Set<QueueEntry> sharing, Optional<Entry> setting) {}
+    record QueueState(String label, List<QueueEntry> ahead, Set<QueueEntry> sharing, Optional<Entry> setting) {
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
 
     /** The decision of a rule about a ticket. */
     sealed interface Decision {

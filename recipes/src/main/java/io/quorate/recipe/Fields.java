@@ -19,6 +19,9 @@ public final class Fields {
 
     private final Map<String, String> values = new LinkedHashMap<>();
 
+    /** Creates a value without fields. */
+    public Fields() {}
+
     /**
      * Adds a field.
      *
