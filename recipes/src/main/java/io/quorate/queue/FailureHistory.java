@@ -33,6 +33,11 @@ final class FailureHistory {
     /** How often a task has failed on this client, and when it first did. */
     private record Streak(int failures, long sinceNanos) {}
 
+    /** Returns whether no task has failed here. The successes of others do not matter then. */
+    boolean isEmpty() {
+        return streaks.isEmpty();
+    }
+
     void failed(StoredTask task, long nowNanos) {
         streaks.merge(
                 task.id(), new Streak(1, nowNanos), (old, one) -> new Streak(old.failures() + 1, old.sinceNanos()));

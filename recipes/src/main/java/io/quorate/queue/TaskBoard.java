@@ -52,7 +52,7 @@ final class TaskBoard {
     void apply(WatchBatch batch, long nowNanos) {
         Map<String, Seen> delayed = new HashMap<>();
         delayed().forEach(seen -> delayed.put(seen.task().id(), seen));
-        Set<String> gone = ids();
+        Set<String> gone = history.isEmpty() ? new HashSet<>() : ids();
         if (batch.initial()) {
             tasks.clear();
         }
@@ -62,8 +62,10 @@ final class TaskBoard {
                 StoredTask.read(put.entry()).ifPresent(task -> add(task, delayed, nowNanos));
             }
         }
-        gone.removeAll(ids());
-        gone.forEach(id -> history.removed(id, nowNanos));
+        if (!gone.isEmpty()) {
+            gone.removeAll(ids());
+            gone.forEach(id -> history.removed(id, nowNanos));
+        }
         List<String> before = tickets.list();
         if (tickets.apply(batch) && !tickets.list().containsAll(before)) {
             contended(nowNanos);
