@@ -58,6 +58,9 @@ final class LeaderWorkload implements Workload {
         }
 
         void stand() {
+            if (client.isClosing()) {
+                return;
+            }
             boolean failFast = client.random().chance(0.3);
             SuspensionPolicy policy = failFast ? SuspensionPolicy.FAIL_FAST : SuspensionPolicy.UNTIL_DEADLINE;
             Duration shortest = Duration.ofMillis(20);
@@ -103,11 +106,7 @@ final class LeaderWorkload implements Workload {
                     ? ofLatch.closeAsync()
                     : ofElection != null ? ofElection.closeAsync() : CompletableFuture.completedFuture(null);
             // Its task may still work. The next candidate gets another one.
-            closed.whenComplete((done, failure) -> {
-                if (!client.isClosing()) {
-                    stand();
-                }
-            });
+            var unused = closed.whenComplete((done, failure) -> stand());
         }
 
         /** Returns the leadership that the candidate reports. */
