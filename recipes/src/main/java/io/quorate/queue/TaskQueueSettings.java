@@ -14,6 +14,9 @@ record TaskQueueSettings(
 
     /** Returns the delay after some failures. The first retry follows at once; then the delay doubles each time. */
     Duration retryDelay(int failures) {
+        if (firstRetryDelay.isZero()) {
+            return Duration.ZERO;
+        }
         Backoff backoff = new Backoff(firstRetryDelay, longestRetryDelay);
         Duration delay = Duration.ZERO;
         for (int failure = 2; failure <= failures; failure++) {
