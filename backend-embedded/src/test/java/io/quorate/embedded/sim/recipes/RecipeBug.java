@@ -156,10 +156,10 @@ enum RecipeBug {
     /** A member that leaves while it joins stays. */
     EARLY_LEAVER_STAYS(
             Source.REJOINING,
-            "if (ended) { giveBack(on, tickets == null ? null : tickets.get(0));",
-            "if (ended) { giveBack(on, null);"),
+            "if (ended) { release(on, tickets == null ? null : tickets.get(0));",
+            "if (ended) { release(on, null);"),
     /** Data that changes while a member joins is not written. */
-    EARLY_UPDATE_IS_LOST(Source.REJOINING, "lastFailure = null; write();", "lastFailure = null;"),
+    EARLY_UPDATE_IS_LOST(Source.REJOINING, "write(); onJoined.run();", "onJoined.run();"),
     /** A group keeps its old members when a new session reads it again. */
     GROUP_KEEPS_FORMER_MEMBERS(Source.TICKETS, "created.clear(); revisions.clear(); tickets.clear();", ""),
     /** Members are not in order. */
@@ -194,7 +194,7 @@ enum RecipeBug {
     SHARD_IS_NOT_HANDED_OVER(
             Source.SHARDS, "|| view.isAwaited(index))) { leave(shard); }", "|| view.isAwaited(index))) { }"),
     /** Shards stay reserved for members that never return. */
-    SHARDS_WAIT_FOR_THE_DEAD(Source.PLANNER, "expired.add(slot.member());", ""),
+    SHARDS_WAIT_FOR_THE_DEAD(Source.RESERVATIONS, "expired.add(slot.member());", ""),
     /** A planner creates only one plan. */
     PLANNER_STOPS_AFTER_ITS_FIRST_PLAN(Source.PLANNER, "isCommitting = false; if", "if"),
     /** A member does not notice that it has become the planner. */
@@ -407,6 +407,7 @@ enum RecipeBug {
         static final String PEERS = "recipes/discovery/Peers.java";
         static final String SHARDS = "recipes/shard/PlannedShardOwner.java";
         static final String PLANNER = "recipes/shard/Planner.java";
+        static final String RESERVATIONS = "recipes/shard/Reservations.java";
         static final String SUCCESSION = "recipes/shard/Succession.java";
         static final String BALANCE = "recipes/shard/Balance.java";
         static final String TASK_STORE = "recipes/queue/TaskStore.java";

@@ -39,6 +39,8 @@ final class ShardWorkload implements Workload {
     private static final Key PLAN = ROOT.child("plan");
 
     /** Longer than any schedule. */
+    private static final Duration SHORT_GRACE = Duration.ofMillis(300);
+
     private static final Duration LONG_GRACE = Duration.ofHours(1);
 
     private final SimulatedEngine engine;
@@ -59,8 +61,7 @@ final class ShardWorkload implements Workload {
         // An old plan or another number of shards may rightly wait for the whole grace.
         boolean hasLongGrace =
                 !hasOldPlanner && !changesShards && engine.random().chance(0.6);
-        this.returnGrace =
-                hasLongGrace ? LONG_GRACE : Duration.ofMillis(engine.random().chance(0.5) ? 0 : 300);
+        this.returnGrace = hasLongGrace ? LONG_GRACE : (engine.random().chance(0.5) ? Duration.ZERO : SHORT_GRACE);
         for (int index = 0; index < SHARDS; index++) {
             parts.add(new Part(index));
         }
@@ -327,14 +328,14 @@ final class ShardWorkload implements Workload {
                 });
     }
 
-    /** Counts the shards that rightly wait for the long grace. */
+    /** Counts the shards that rightly wait for the rest of the long grace. */
     private int reservedForAbsentNames(List<String> plan) {
         int reserved = 0;
         for (String line : plan) {
             String[] slot = line.substring(line.indexOf('=') + 1).split("\t", -1);
             if (slot.length == 4
                     && !slot[3].isEmpty()
-                    && Long.parseLong(slot[2]) > LONG_GRACE.toMillis() / 2
+                    && Long.parseLong(slot[2]) > SHORT_GRACE.toMillis()
                     && instances.stream()
                             .noneMatch(each -> each.client.instanceName().equals(slot[0]))) {
                 for (String range : slot[3].split(",", -1)) {

@@ -44,12 +44,12 @@ public abstract class GroupContract extends RecipeContract {
     private static final Key QUEUE = Key.of("/groups/shop~/workers");
 
     /** The states that each watcher received, in order. */
-    private final List<List<GroupSnapshot>> told = new ArrayList<>();
+    private final List<List<GroupSnapshot>> reported = new ArrayList<>();
 
     @AfterEach
     void allWatchersSawTheSameMembersAtTheSameRevision() {
         Map<Long, List<GroupMember>> atRevision = new HashMap<>();
-        for (List<GroupSnapshot> each : told) {
+        for (List<GroupSnapshot> each : reported) {
             assertThat(each)
                     .extracting(GroupSnapshot::revision)
                     .filteredOn(revision -> revision > 0)
@@ -172,7 +172,7 @@ public abstract class GroupContract extends RecipeContract {
     @Test
     void unregisteredMemberIsNotListed() {
         Quorate client = open("a");
-        // No session can have a place below an entry that another one owns.
+        // No session can have a ticket below an entry that another one owns.
         await(session(client)
                 .commit(Commit.builder().createOwned(QUEUE, Bytes.EMPTY).build()));
         Watcher<GroupSnapshot> group = client.watchGroup(NAME);
@@ -302,10 +302,11 @@ public abstract class GroupContract extends RecipeContract {
 
         fixture().expire(session);
         eventually(
-                () -> told.get(0).stream().anyMatch(seen -> seen.size() == 4 && seen.revision() > before.revision()),
+                () -> reported.get(0).stream()
+                        .anyMatch(seen -> seen.size() == 4 && seen.revision() > before.revision()),
                 "all have joined again");
 
-        List<Integer> sizes = told.get(0).stream()
+        List<Integer> sizes = reported.get(0).stream()
                 .filter(snapshot -> snapshot.revision() > before.revision())
                 .map(snapshot -> (int) snapshot.members().stream()
                         .filter(member -> member.session().equals(session.id()))
@@ -449,7 +450,7 @@ public abstract class GroupContract extends RecipeContract {
         int before = closed.size();
         joined("b", group);
 
-        eventually(() -> told.get(0).stream().anyMatch(seen -> seen.size() == 2), "the others are told");
+        eventually(() -> reported.get(0).stream().anyMatch(seen -> seen.size() == 2), "the others are notified");
         assertThat(closed).hasSize(before);
     }
 
@@ -544,10 +545,10 @@ public abstract class GroupContract extends RecipeContract {
         return recorded(open(owner).watchGroup(NAME));
     }
 
-    /** Records what a watcher is told, for the check after the test. */
+    /** Records the states that a watcher reports, for the check after the test. */
     private Watcher<GroupSnapshot> recorded(Watcher<GroupSnapshot> group) {
         List<GroupSnapshot> seen = new CopyOnWriteArrayList<>();
-        told.add(seen);
+        reported.add(seen);
         group.onChange(change -> seen.add(change.after()));
         return group;
     }
