@@ -1,25 +1,20 @@
 package io.quorate.barrier;
 
 import io.quorate.barrier.testing.BarrierContract;
-import io.quorate.spi.testing.BackendFixture;
-import io.quorate.spi.testing.ModelFixture;
-import java.time.Duration;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
+import io.quorate.barrier.testing.BarrierDeploymentContract;
+import io.quorate.barrier.testing.LatchContract;
+import io.quorate.testing.OnModel;
+import org.junit.jupiter.api.Nested;
 
-/** The contract of barriers on the model backend, each test in several worlds whose random delays differ. */
-@ParameterizedClass
-@MethodSource("io.quorate.testing.Seeds#ofContracts")
-final class ModelBarrierContractTest extends BarrierContract {
+/** The contracts of barriers and count-down latches on the model backend. */
+final class ModelBarrierContractTest {
 
-    private final long seed;
+    @Nested
+    final class BarrierSuite extends BarrierContract implements OnModel {}
 
-    ModelBarrierContractTest(long seed) {
-        this.seed = seed;
-    }
+    @Nested
+    final class BarrierDeploymentSuite extends BarrierDeploymentContract implements OnModel {}
 
-    @Override
-    public BackendFixture newFixture() {
-        return new ModelFixture(seed, Duration.ofMillis(seed % 4 * 3));
-    }
+    @Nested
+    final class LatchSuite extends LatchContract implements OnModel {}
 }

@@ -1,25 +1,16 @@
 package io.quorate.breaker;
 
 import io.quorate.breaker.testing.CircuitBreakerContract;
-import io.quorate.spi.testing.BackendFixture;
-import io.quorate.spi.testing.ModelFixture;
-import java.time.Duration;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
+import io.quorate.breaker.testing.GuardedBackendContract;
+import io.quorate.testing.OnModel;
+import org.junit.jupiter.api.Nested;
 
-/** The contract of circuit breakers on the model backend, each test in several worlds whose random delays differ. */
-@ParameterizedClass
-@MethodSource("io.quorate.testing.Seeds#ofContracts")
-final class ModelCircuitBreakerContractTest extends CircuitBreakerContract {
+/** The contracts of circuit breakers and guarded backends on the model backend. */
+final class ModelCircuitBreakerContractTest {
 
-    private final long seed;
+    @Nested
+    final class CircuitBreakerSuite extends CircuitBreakerContract implements OnModel {}
 
-    ModelCircuitBreakerContractTest(long seed) {
-        this.seed = seed;
-    }
-
-    @Override
-    public BackendFixture newFixture() {
-        return new ModelFixture(seed, Duration.ofMillis(seed % 4 * 3));
-    }
+    @Nested
+    final class GuardedBackendSuite extends GuardedBackendContract implements OnModel {}
 }

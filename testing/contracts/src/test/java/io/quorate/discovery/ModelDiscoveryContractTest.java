@@ -1,25 +1,7 @@
 package io.quorate.discovery;
 
 import io.quorate.discovery.testing.DiscoveryContract;
-import io.quorate.spi.testing.BackendFixture;
-import io.quorate.spi.testing.ModelFixture;
-import java.time.Duration;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
+import io.quorate.testing.OnModel;
 
-/** The contract of service discovery on the model backend, each test in several worlds whose random delays differ. */
-@ParameterizedClass
-@MethodSource("io.quorate.testing.Seeds#ofContracts")
-final class ModelDiscoveryContractTest extends DiscoveryContract {
-
-    private final long seed;
-
-    ModelDiscoveryContractTest(long seed) {
-        this.seed = seed;
-    }
-
-    @Override
-    public BackendFixture newFixture() {
-        return new ModelFixture(seed, Duration.ofMillis(seed % 4 * 3));
-    }
-}
+/** The contracts of service discovery on the model backend. */
+final class ModelDiscoveryContractTest extends DiscoveryContract implements OnModel {}

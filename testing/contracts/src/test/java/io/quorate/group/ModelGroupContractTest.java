@@ -1,25 +1,16 @@
 package io.quorate.group;
 
 import io.quorate.group.testing.GroupContract;
-import io.quorate.spi.testing.BackendFixture;
-import io.quorate.spi.testing.ModelFixture;
-import java.time.Duration;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
+import io.quorate.group.testing.LeaderWatcherContract;
+import io.quorate.testing.OnModel;
+import org.junit.jupiter.api.Nested;
 
-/** The contract of groups on the model backend, each test in several worlds whose random delays differ. */
-@ParameterizedClass
-@MethodSource("io.quorate.testing.Seeds#ofContracts")
-final class ModelGroupContractTest extends GroupContract {
+/** The contracts of groups on the model backend. */
+final class ModelGroupContractTest {
 
-    private final long seed;
+    @Nested
+    final class GroupSuite extends GroupContract implements OnModel {}
 
-    ModelGroupContractTest(long seed) {
-        this.seed = seed;
-    }
-
-    @Override
-    public BackendFixture newFixture() {
-        return new ModelFixture(seed, Duration.ofMillis(seed % 4 * 3));
-    }
+    @Nested
+    final class LeaderWatcherSuite extends LeaderWatcherContract implements OnModel {}
 }

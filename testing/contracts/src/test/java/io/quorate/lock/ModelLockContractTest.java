@@ -1,25 +1,28 @@
 package io.quorate.lock;
 
 import io.quorate.lock.testing.LockContract;
-import io.quorate.spi.testing.BackendFixture;
-import io.quorate.spi.testing.ModelFixture;
-import java.time.Duration;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
+import io.quorate.lock.testing.MultiLockContract;
+import io.quorate.lock.testing.ReadWriteLockContract;
+import io.quorate.lock.testing.RevocationContract;
+import io.quorate.lock.testing.SemaphoreContract;
+import io.quorate.testing.OnModel;
+import org.junit.jupiter.api.Nested;
 
-/** The contract of locks on the model backend, each test in several worlds whose random delays differ. */
-@ParameterizedClass
-@MethodSource("io.quorate.testing.Seeds#ofContracts")
-final class ModelLockContractTest extends LockContract {
+/** The contracts of locks and semaphores on the model backend. */
+final class ModelLockContractTest {
 
-    private final long seed;
+    @Nested
+    final class LockSuite extends LockContract implements OnModel {}
 
-    ModelLockContractTest(long seed) {
-        this.seed = seed;
-    }
+    @Nested
+    final class MultiLockSuite extends MultiLockContract implements OnModel {}
 
-    @Override
-    public BackendFixture newFixture() {
-        return new ModelFixture(seed, Duration.ofMillis(seed % 4 * 3));
-    }
+    @Nested
+    final class ReadWriteLockSuite extends ReadWriteLockContract implements OnModel {}
+
+    @Nested
+    final class RevocationSuite extends RevocationContract implements OnModel {}
+
+    @Nested
+    final class SemaphoreSuite extends SemaphoreContract implements OnModel {}
 }

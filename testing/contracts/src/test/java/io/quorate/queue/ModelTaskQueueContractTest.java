@@ -1,25 +1,16 @@
 package io.quorate.queue;
 
+import io.quorate.queue.testing.TaskDeliveryContract;
 import io.quorate.queue.testing.TaskQueueContract;
-import io.quorate.spi.testing.BackendFixture;
-import io.quorate.spi.testing.ModelFixture;
-import java.time.Duration;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
+import io.quorate.testing.OnModel;
+import org.junit.jupiter.api.Nested;
 
-/** The contract of task queues on the model backend, each test in several worlds whose random delays differ. */
-@ParameterizedClass
-@MethodSource("io.quorate.testing.Seeds#ofContracts")
-final class ModelTaskQueueContractTest extends TaskQueueContract {
+/** The contracts of task queues on the model backend. */
+final class ModelTaskQueueContractTest {
 
-    private final long seed;
+    @Nested
+    final class TaskDeliverySuite extends TaskDeliveryContract implements OnModel {}
 
-    ModelTaskQueueContractTest(long seed) {
-        this.seed = seed;
-    }
-
-    @Override
-    public BackendFixture newFixture() {
-        return new ModelFixture(seed, Duration.ofMillis(seed % 4 * 3));
-    }
+    @Nested
+    final class TaskQueueSuite extends TaskQueueContract implements OnModel {}
 }

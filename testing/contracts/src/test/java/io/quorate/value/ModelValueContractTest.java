@@ -1,25 +1,16 @@
 package io.quorate.value;
 
-import io.quorate.spi.testing.BackendFixture;
-import io.quorate.spi.testing.ModelFixture;
+import io.quorate.testing.OnModel;
+import io.quorate.value.testing.IdContract;
 import io.quorate.value.testing.ValueContract;
-import java.time.Duration;
-import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.api.Nested;
 
-/** The contract of atomic values on the model backend, each test in several worlds whose random delays differ. */
-@ParameterizedClass
-@MethodSource("io.quorate.testing.Seeds#ofContracts")
-final class ModelValueContractTest extends ValueContract {
+/** The contracts of atomic values and id generators on the model backend. */
+final class ModelValueContractTest {
 
-    private final long seed;
+    @Nested
+    final class IdSuite extends IdContract implements OnModel {}
 
-    ModelValueContractTest(long seed) {
-        this.seed = seed;
-    }
-
-    @Override
-    public BackendFixture newFixture() {
-        return new ModelFixture(seed, Duration.ofMillis(seed % 4 * 3));
-    }
+    @Nested
+    final class ValueSuite extends ValueContract implements OnModel {}
 }
