@@ -18,38 +18,32 @@ import io.quorate.text.testing.ForeignTextContract;
 import org.junit.jupiter.api.Nested;
 
 /** The contracts of recipes that need no failover, on a single ZooKeeper server. */
+@Thorough
 final class SingleServerRecipesTest {
 
     @Nested
     final class LockSuite extends LockContract implements OnSingleServer {}
 
     @Nested
-    @Thorough
     final class CallbackExecutorSuite extends CallbackExecutorContract implements OnSingleServer {}
 
     @Nested
-    @Thorough
     final class CatalogSuite extends CatalogContract implements OnSingleServer {}
 
     @Nested
-    @Thorough
     final class EntryWatcherSuite extends EntryWatcherContract implements OnSingleServer {}
 
     @Nested
-    @Thorough
     final class FinishedLeaseSuite extends FinishedLeaseContract implements OnSingleServer {}
 
     @Nested
-    @Thorough
     final class ForeignTextSuite extends ForeignTextContract implements OnSingleServer {}
 
     @Nested
-    @Thorough
     final class GrowthSuite extends GrowthContract implements OnSingleServer {}
 
     /** The contract of refusals for a session that owns as many entries as the servers can delete at its end. */
     @Nested
-    @Thorough
     final class RefusalSuite extends RefusalContract {
 
         @Override
@@ -67,12 +61,10 @@ final class SingleServerRecipesTest {
     }
 
     @Nested
-    @Thorough
     final class FirstUseSuite extends FirstUseContract implements OnSingleServer {}
 
     /** The contract of refusals for a namespace that has reached its hard quota of nodes. */
     @Nested
-    @Thorough
     final class HardQuotaRefusalSuite extends RefusalContract {
 
         private final ZooKeeperServers servers = SharedServers.servers(1);

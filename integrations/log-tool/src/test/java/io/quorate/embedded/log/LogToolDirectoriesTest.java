@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.quorate.embedded.EmbeddedEnsemble;
+import io.quorate.support.Thorough;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -171,8 +172,10 @@ class LogToolDirectoriesTest {
         assertRefusedUnchanged(ensemble.resolve("member-1").resolve(Names.META_A), "is not a directory");
     }
 
+    /** Left to the gate, because the superuser skips it, and Maven warns of each skipped test. */
     @Test
     @DisabledOnOs(OS.WINDOWS)
+    @Thorough
     void unreadableDirectoryIsRefused() throws IOException {
         Path closed = Files.createDirectory(parent.resolve("closed"));
         Files.setPosixFilePermissions(closed, PosixFilePermissions.fromString("---------"));

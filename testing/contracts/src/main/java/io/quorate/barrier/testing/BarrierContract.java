@@ -29,6 +29,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -80,6 +81,7 @@ public abstract class BarrierContract extends RecipeContract {
         assertThatThrownBy(() -> await(cleo)).isInstanceOf(TimeoutExceededException.class);
     }
 
+    @Tag("real-time")
     @Test
     void partyThatWaitsAloneLearnsThatOthersAreMissing() {
         assumeRealTime();
@@ -90,6 +92,7 @@ public abstract class BarrierContract extends RecipeContract {
                 .hasMessageContaining("parties are there");
     }
 
+    @Tag("real-time")
     @Test
     void partyThatLeavesAloneLearnsWhichHaveNotLeft() {
         assumeRealTime();
@@ -199,6 +202,7 @@ public abstract class BarrierContract extends RecipeContract {
     /**
      * The commit that opens this round is the largest one. The same one closes it, so that the parties need not leave.
      */
+    @Tag("real-time")
     @Test
     void hundredPartiesEnter() {
         assumeRealTime();
@@ -408,6 +412,7 @@ public abstract class BarrierContract extends RecipeContract {
         await(leaving);
     }
 
+    @Tag("real-time")
     @Test
     void enteringEndsInTimeWhileTheServiceIsDown() {
         fixture().require(Fault.STOP_SERVICE);
@@ -456,6 +461,7 @@ public abstract class BarrierContract extends RecipeContract {
         awaitParties(queue, 0);
     }
 
+    @Tag("real-time")
     @Test
     void interruptedPartyGivesUp() {
         assumeRealTime();
@@ -474,6 +480,7 @@ public abstract class BarrierContract extends RecipeContract {
     }
 
     /** Without that, the party would keep its place for ever, and no further round could begin. */
+    @Tag("real-time")
     @Test
     void partyThatIsInterruptedBeforeItLeavesBreaksTheRound() {
         assumeRealTime();
@@ -520,6 +527,7 @@ public abstract class BarrierContract extends RecipeContract {
         }
     }
 
+    @Tag("real-time")
     @Test
     void failedTaskBreaksTheRoundOfTheOthers() {
         assumeRealTime();

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Contract of barriers and latches during restarts and deployments, for every backend. */
@@ -80,6 +81,7 @@ public abstract class BarrierDeploymentContract extends RecipeContract {
         }
     }
 
+    @Tag("virtual-time")
     @Test
     void partyThatMissedAllChangesOfItsRoundLeavesIt() {
         Assumptions.assumeTrue(fixture().virtualTime().isPresent(), "needs virtual time");
@@ -101,6 +103,7 @@ public abstract class BarrierDeploymentContract extends RecipeContract {
     }
 
     /** ZooKeeper removes empty containers only once a minute. */
+    @Tag("virtual-time")
     @Test
     void unusedBarrierLeavesNothing() {
         Assumptions.assumeTrue(fixture().virtualTime().isPresent(), "needs virtual time");

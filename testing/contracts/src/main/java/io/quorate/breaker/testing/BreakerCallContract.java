@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Contract of the calls, options and listeners of one instance. Part of {@link CircuitBreakerContract}. */
@@ -304,6 +305,7 @@ abstract class BreakerCallContract extends OneBreakerWorld {
                 .startsWith(CircuitBreaker.State.CLOSED, CircuitBreaker.State.OPEN, CircuitBreaker.State.CLOSED);
     }
 
+    @Tag("virtual-time")
     @Test
     void slowCallsOpenTheBreakerToo() {
         VirtualTime world = fixture().virtualTime().orElse(null);
@@ -319,6 +321,7 @@ abstract class BreakerCallContract extends OneBreakerWorld {
         eventually(() -> isOpen(breaker), "slow is as bad as failing");
     }
 
+    @Tag("virtual-time")
     @Test
     void callsThatAreOldDoNotCount() {
         VirtualTime world = fixture().virtualTime().orElse(null);

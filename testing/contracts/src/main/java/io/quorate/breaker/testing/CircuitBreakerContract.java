@@ -26,6 +26,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -303,6 +304,7 @@ public abstract class CircuitBreakerContract extends BreakerCallContract {
         assertThat(isClosed(a)).isTrue();
     }
 
+    @Tag("real-time")
     @Test
     void callbackOnTheOnlyThreadMayWaitForAnOverride() throws Exception {
         assumeRealTime();

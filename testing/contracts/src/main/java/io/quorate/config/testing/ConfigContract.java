@@ -33,6 +33,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -473,6 +474,7 @@ public abstract class ConfigContract extends ConfigFaultContract {
                 .hasMessageContaining("closed");
     }
 
+    @Tag("real-time")
     @Test
     void awaitReturnsWithinItsLimitAndSaysWhatIsMissing() throws Exception {
         assumeRealTime();

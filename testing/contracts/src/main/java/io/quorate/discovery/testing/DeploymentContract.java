@@ -35,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -85,6 +86,7 @@ abstract class DeploymentContract extends BalancerContract {
         assertThat(payments.view()).isEmpty();
     }
 
+    @Tag("virtual-time")
     @Test
     void instanceWhoseDrainIsRefusedOnceIsNotKept() {
         VirtualTime unused = virtualTime();
@@ -105,6 +107,7 @@ abstract class DeploymentContract extends BalancerContract {
         assertThat(payments.view()).isEmpty();
     }
 
+    @Tag("virtual-time")
     @Test
     void closeBeforeTheFileDoesNotEndTheLastResort() {
         fixture().require(Fault.STOP_SERVICE);
@@ -159,6 +162,7 @@ abstract class DeploymentContract extends BalancerContract {
         assertThat(payments.view()).isEmpty();
     }
 
+    @Tag("virtual-time")
     @Test
     void closeEndsInTimeIfTheBackendHangs() {
         fixture().require(Fault.HANG);
@@ -246,6 +250,7 @@ abstract class DeploymentContract extends BalancerContract {
     // ---- the bounds of protections
 
     /** Another service may have got the address, so an answer proves nothing. */
+    @Tag("virtual-time")
     @Test
     void vanishedInstanceIsForgottenAlthoughItAnswers() {
         VirtualTime time = virtualTime();
@@ -268,6 +273,7 @@ abstract class DeploymentContract extends BalancerContract {
         assertThat(contains(file, "port=1")).as("the file forgets it, too").isFalse();
     }
 
+    @Tag("virtual-time")
     @Test
     void vanishedInstanceStaysWhileTheBackendIsDown() {
         fixture().require(Fault.STOP_SERVICE);
@@ -362,6 +368,7 @@ abstract class DeploymentContract extends BalancerContract {
     // ---- other releases, and user code
 
     /** The test writes the format itself, because later releases must be able to read it. */
+    @Tag("virtual-time")
     @Test
     void lastGoodFileOfAnotherReleaseIsUsed() throws IOException, NoSuchAlgorithmException {
         fixture().require(Fault.STOP_SERVICE);
@@ -392,6 +399,7 @@ abstract class DeploymentContract extends BalancerContract {
         assertThat(payments.view()).as("only the file has listed them").isEmpty();
     }
 
+    @Tag("real-time")
     @Test
     void hangingListenerStopsNeitherCallsNorTheFile() {
         assumeRealTime();

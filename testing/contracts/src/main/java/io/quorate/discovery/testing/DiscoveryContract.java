@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -112,6 +113,7 @@ public abstract class DiscoveryContract extends DeploymentContract {
         assertThat(payments.view()).extracting(View::calls).containsExactly(0);
     }
 
+    @Tag("real-time")
     @Test
     void closingReturnsWhenTheDrainTimeIsOver() {
         assumeRealTime();

@@ -30,6 +30,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -416,6 +417,7 @@ public abstract class GroupContract extends RecipeContract {
         assertThat(log).containsExactly("+early", "+late", "-early");
     }
 
+    @Tag("real-time")
     @Test
     void slowListenerReceivesMergedChanges() {
         assumeRealTime();
@@ -488,6 +490,7 @@ public abstract class GroupContract extends RecipeContract {
                 .hasMessageContaining("closed");
     }
 
+    @Tag("real-time")
     @Test
     void waitingEndsInTimeAndSaysWhy() throws InterruptedException {
         assumeRealTime();

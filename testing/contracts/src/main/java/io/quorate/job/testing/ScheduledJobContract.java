@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -444,6 +445,7 @@ public abstract class ScheduledJobContract extends JobContract {
     }
 
     /** The task gives up within the call that tells it to stop, so that this call has not ended yet. */
+    @Tag("real-time")
     @Test
     void runThatGivesUpAtOnceIsNoFailure() {
         assumeRealTime();
@@ -457,6 +459,7 @@ public abstract class ScheduledJobContract extends JobContract {
         eventually(() -> runs(Outcome.STOPPED).size() == 1, "the end is recorded");
     }
 
+    @Tag("real-time")
     @Test
     void closeInterruptsABlockingTaskAfterTheTimeout() {
         assumeRealTime();
@@ -474,6 +477,7 @@ public abstract class ScheduledJobContract extends JobContract {
         assertThatThrownBy(job::start).isInstanceOf(IllegalStateException.class).hasMessageContaining("is closed");
     }
 
+    @Tag("real-time")
     @Test
     void taskMayCloseItsOwnJob() {
         assumeRealTime();

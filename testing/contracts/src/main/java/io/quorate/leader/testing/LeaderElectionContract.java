@@ -28,6 +28,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -445,6 +446,7 @@ public abstract class LeaderElectionContract extends LeadershipContract {
                 .hasMessageContaining("a quarter of the session timeout");
     }
 
+    @Tag("real-time")
     @Test
     void blockingTaskIsInterruptedByCloseWhichWaitsForIt() throws InterruptedException {
         assumeRealTime();
@@ -467,6 +469,7 @@ public abstract class LeaderElectionContract extends LeadershipContract {
         assertThat(election).matches(Closings::isClosedCleanly);
     }
 
+    @Tag("real-time")
     @Test
     void threadOfATaskThatIgnoredItsInterruptIsCleanForTheNextOne() {
         assumeRealTime();
@@ -494,6 +497,7 @@ public abstract class LeaderElectionContract extends LeadershipContract {
         election.close();
     }
 
+    @Tag("real-time")
     @Test
     void taskMayCloseItsOwnElection() {
         assumeRealTime();
@@ -501,6 +505,7 @@ public abstract class LeaderElectionContract extends LeadershipContract {
         startAndAwaitEnd(open("a").leaderElection(NAME, leadership -> own.get(0).close()), own);
     }
 
+    @Tag("real-time")
     @Test
     void taskWithoutAThreadMayCloseItsOwnElection() {
         assumeRealTime();
@@ -524,6 +529,7 @@ public abstract class LeaderElectionContract extends LeadershipContract {
     }
 
     /** The task has to be asked to stop, on the very thread that closes. */
+    @Tag("real-time")
     @Test
     void clientMayBeClosedInACallbackOnTheOnlyThread() {
         assumeRealTime();
@@ -540,6 +546,7 @@ public abstract class LeaderElectionContract extends LeadershipContract {
         eventually(() -> Closings.isClosedCleanly(election), "the task has ended");
     }
 
+    @Tag("real-time")
     @Test
     void taskMayCloseItsClient() {
         assumeRealTime();

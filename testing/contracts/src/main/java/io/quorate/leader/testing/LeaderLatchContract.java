@@ -34,6 +34,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -587,6 +588,7 @@ public abstract class LeaderLatchContract extends LeadershipContract {
         assertThat(latch).matches(Closings::isClosedCleanly);
     }
 
+    @Tag("real-time")
     @Test
     void participantsAreListedInACallbackOnTheOnlyThread() throws Exception {
         assumeRealTime();
@@ -621,6 +623,7 @@ public abstract class LeaderLatchContract extends LeadershipContract {
         assertThat(await(thrown)).isInstanceOf(IllegalStateException.class).hasMessageContaining("asynchronous");
     }
 
+    @Tag("real-time")
     @Test
     void awaitReturnsWithinItsLimitAndKeepsThePlace() throws Exception {
         assumeRealTime();
@@ -637,6 +640,7 @@ public abstract class LeaderLatchContract extends LeadershipContract {
         assertThat(b.await().isHeld()).isTrue();
     }
 
+    @Tag("real-time")
     @Test
     void interruptedWaiterKeepsThePlace() throws Exception {
         assumeRealTime();

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -27,6 +28,7 @@ abstract class BlockingLockContract extends JavaLockContract {
 
     private static final Duration LIMIT = Duration.ofSeconds(10);
 
+    @Tag("real-time")
     @Test
     void acquireReturnsWithinItsLimitAndLeavesNothing() throws Exception {
         assumeRealTime();
@@ -48,6 +50,7 @@ abstract class BlockingLockContract extends JavaLockContract {
         assertThat(b.lock(NAME).view().waiters()).isEmpty();
     }
 
+    @Tag("real-time")
     @Test
     void tryAcquireWithALimitIsEmptyWhileTheLockIsHeld() throws Exception {
         assumeRealTime();
@@ -60,6 +63,7 @@ abstract class BlockingLockContract extends JavaLockContract {
         assertThat(b.lock(NAME).tryAcquire(LIMIT)).get().matches(LockLease::isHeld);
     }
 
+    @Tag("real-time")
     @Test
     void lockIsFreeAfterRunAlsoWhenTheTaskThrows() throws Exception {
         assumeRealTime();
@@ -95,6 +99,7 @@ abstract class BlockingLockContract extends JavaLockContract {
                 .isFalse();
     }
 
+    @Tag("real-time")
     @Test
     void interruptedWaiterLeavesNothing() throws Exception {
         assumeRealTime();
@@ -136,6 +141,7 @@ abstract class BlockingLockContract extends JavaLockContract {
         assertThat(await(thrown)).isInstanceOf(IllegalStateException.class).hasMessageContaining("asynchronous");
     }
 
+    @Tag("real-time")
     @Test
     void blockingCallsAnswerInACallbackOnTheOnlyThread() throws Exception {
         assumeRealTime();
@@ -148,6 +154,7 @@ abstract class BlockingLockContract extends JavaLockContract {
                 .isEqualTo(1);
     }
 
+    @Tag("real-time")
     @Test
     void downgradeThatIsInterruptedBeforeItBeginsReleasesTheLock() throws InterruptedException {
         assumeRealTime();
@@ -175,6 +182,7 @@ abstract class BlockingLockContract extends JavaLockContract {
         await(closed);
     }
 
+    @Tag("real-time")
     @Test
     void secondAcquisitionOfAHolderSaysThatTheLockIsNotReentrant() {
         assumeRealTime();
@@ -187,6 +195,7 @@ abstract class BlockingLockContract extends JavaLockContract {
                 .hasMessageContaining("asJavaLock()");
     }
 
+    @Tag("real-time")
     @Test
     void clientMayBeClosedInACallback() {
         assumeRealTime();

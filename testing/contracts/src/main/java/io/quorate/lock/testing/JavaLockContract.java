@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -58,6 +59,7 @@ abstract class JavaLockContract extends OneLockWorld {
         return calls;
     }
 
+    @Tag("real-time")
     @Test
     void javaLockAnswersEachCallAsAReentrantLockDoes() {
         assumeRealTime();
@@ -76,6 +78,7 @@ abstract class JavaLockContract extends OneLockWorld {
         }
     }
 
+    @Tag("real-time")
     @Test
     void javaLockThatIsTakenAnswersEachCallAsAReentrantLockDoes() throws Exception {
         assumeRealTime();
@@ -148,6 +151,7 @@ abstract class JavaLockContract extends OneLockWorld {
         return result.get(30, TimeUnit.SECONDS);
     }
 
+    @Tag("real-time")
     @Test
     void javaLockKeepsAnInterruptThatCameDuringTheWait() throws Exception {
         assumeRealTime();
@@ -179,6 +183,7 @@ abstract class JavaLockContract extends OneLockWorld {
                 .hasMessageContaining("watch an entry");
     }
 
+    @Tag("real-time")
     @Test
     void javaLockIsReentrantAndExcludesOtherThreadsAndClients() throws Exception {
         assumeRealTime();
@@ -208,6 +213,7 @@ abstract class JavaLockContract extends OneLockWorld {
     }
 
     /** An answer that does not come is no lock, and this interface has no exception for it. */
+    @Tag("real-time")
     @Test
     void javaLockIsNotFreeWhileTheBackendIsSilent() throws Exception {
         assumeRealTime();
@@ -226,6 +232,7 @@ abstract class JavaLockContract extends OneLockWorld {
         lock.unlock();
     }
 
+    @Tag("real-time")
     @Test
     void javaLockReportsOnUnlockThatItWasLost() throws Exception {
         assumeRealTime();

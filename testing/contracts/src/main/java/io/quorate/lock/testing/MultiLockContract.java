@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Contract of multi-locks, for every backend. */
@@ -223,6 +224,7 @@ public abstract class MultiLockContract extends RecipeContract {
         eventually(() -> contenders(a, NAMES.get(0)).size() == 1, "nothing of the first attempt is left");
     }
 
+    @Tag("virtual-time")
     @Test
     void leaseIsHeldThoughALockWasLostDuringTheWait() {
         fixture().require(Fault.DELETE_RAW);
@@ -341,6 +343,7 @@ public abstract class MultiLockContract extends RecipeContract {
         assertThatThrownBy(() -> a.multiLock(List.of("x", "a//b"))).isInstanceOf(InvalidKeyException.class);
     }
 
+    @Tag("real-time")
     @Test
     void limitHoldsForTheWholeAndLeavesNothing() throws Exception {
         assumeRealTime();
@@ -359,6 +362,7 @@ public abstract class MultiLockContract extends RecipeContract {
         }
     }
 
+    @Tag("real-time")
     @Test
     void interruptedWaiterLeavesNothingInAnyQueue() throws Exception {
         assumeRealTime();

@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Contract of read-write locks, for every backend. */
@@ -415,6 +416,7 @@ public abstract class ReadWriteLockContract extends RecipeContract {
         assertThat(await(writing).token()).isGreaterThan(reader.token());
     }
 
+    @Tag("real-time")
     @Test
     void limitOfAWriterHoldsAndLeavesNothing() throws Exception {
         assumeRealTime();

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Contract of revocation requests, for every kind of lock and every backend. */
@@ -220,6 +221,7 @@ public abstract class RevocationContract extends RecipeContract {
         eventually(() -> !events.isEmpty() || !lease.isHeld(), "it is notified, unless the lease was lost meanwhile");
     }
 
+    @Tag("real-time")
     @Test
     void requestWithoutAnAnswerMayHaveReachedTheHolders() {
         assumeRealTime();

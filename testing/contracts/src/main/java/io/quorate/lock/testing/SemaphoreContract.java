@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Contract of semaphores, for every backend. */
@@ -358,6 +359,7 @@ public abstract class SemaphoreContract extends RecipeContract {
         assertThat(available(a, 3)).isZero();
     }
 
+    @Tag("real-time")
     @Test
     void blockingCallsAnswerInACallbackOnTheOnlyThread() throws Exception {
         assumeRealTime();
@@ -374,6 +376,7 @@ public abstract class SemaphoreContract extends RecipeContract {
         assertThat(callbacks.call(semaphore::availablePermits)).isEqualTo(2);
     }
 
+    @Tag("real-time")
     @Test
     void limitHoldsAndLeavesNothing() throws Exception {
         assumeRealTime();

@@ -38,6 +38,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -325,6 +326,7 @@ public abstract class TaskQueueContract extends RecipeContract {
     }
 
     /** Takes a whole session timeout. Elsewhere the contract of locks checks the same deadline. */
+    @Tag("virtual-time")
     @Test
     void disconnectedConsumerLosesItsTaskBeforeTheNextOneGetsIt() {
         Assumptions.assumeTrue(fixture().virtualTime().isPresent(), "needs virtual time");
@@ -536,6 +538,7 @@ public abstract class TaskQueueContract extends RecipeContract {
         assertThat(take(b).deliveries()).isEqualTo(2);
     }
 
+    @Tag("real-time")
     @Test
     void listenerThatBlocksDelaysNoOtherTask() {
         fixture().require(Fault.EXPIRE);

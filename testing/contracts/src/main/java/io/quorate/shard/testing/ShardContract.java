@@ -33,6 +33,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -520,6 +521,7 @@ public abstract class ShardContract extends ShardScenario {
         assertState(owner, RecipeState.CLOSED);
     }
 
+    @Tag("real-time")
     @Test
     void blockingTasksAreInterruptedByCloseWhichWaitsForThem() {
         assumeRealTime();

@@ -23,6 +23,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -54,12 +55,14 @@ public abstract class ShardDeploymentContract extends ShardScenario {
         restartQuickly("c", WITH_GRACE, 1);
     }
 
+    @Tag("virtual-time")
     @Test
     void quickRestartWithoutGraceMovesNothing() {
         assumeVirtualTime();
         restartQuickly("c", DEFAULTS, 1);
     }
 
+    @Tag("virtual-time")
     @Test
     void burstOfCrashesMovesNothing() {
         assumeVirtualTime();
@@ -84,6 +87,7 @@ public abstract class ShardDeploymentContract extends ShardScenario {
         assertThat(log.all()).as("only the restarted instance begins").hasSize(runs + 4);
     }
 
+    @Tag("virtual-time")
     @Test
     void crashLoopLosesItsShardsUntilItEnds() {
         assumeVirtualTime();
@@ -110,6 +114,7 @@ public abstract class ShardDeploymentContract extends ShardScenario {
         labels.forEach(label -> serves(label, 4));
     }
 
+    @Tag("virtual-time")
     @Test
     void quickRestartAmongNamesakesMovesNothing() {
         assumeVirtualTime();
@@ -127,6 +132,7 @@ public abstract class ShardDeploymentContract extends ShardScenario {
         assertThat(log.all()).hasSize(runs + 4);
     }
 
+    @Tag("virtual-time")
     @Test
     void successorThatStartsFirstEndsTheReservation() {
         assumeVirtualTime();
@@ -155,6 +161,7 @@ public abstract class ShardDeploymentContract extends ShardScenario {
         assertThat(reserved).containsAll(log.servedBy("a#1"));
     }
 
+    @Tag("virtual-time")
     @Test
     void joiningMembersDoNotProlongTheGrace() {
         assumeVirtualTime();
@@ -170,6 +177,7 @@ public abstract class ShardDeploymentContract extends ShardScenario {
         assertThat(owners()).hasSize(SHARDS);
     }
 
+    @Tag("virtual-time")
     @Test
     void rollingDeploymentDoesNotProlongTheGrace() {
         assumeVirtualTime();
@@ -188,6 +196,7 @@ public abstract class ShardDeploymentContract extends ShardScenario {
         assertThat(owners()).hasSize(SHARDS);
     }
 
+    @Tag("virtual-time")
     @Test
     void graceEndsAlthoughTheOnlyPlannerKeepsRestarting() {
         assumeVirtualTime();
@@ -208,6 +217,7 @@ public abstract class ShardDeploymentContract extends ShardScenario {
         assertThat(owners()).hasSize(SHARDS);
     }
 
+    @Tag("virtual-time")
     @Test
     void restartOfANewReleaseDoesNotProlongOldGraces() {
         assumeVirtualTime();
@@ -226,6 +236,7 @@ public abstract class ShardDeploymentContract extends ShardScenario {
         assertThat(owners()).hasSize(15);
     }
 
+    @Tag("virtual-time")
     @Test
     void longReservationIsWrittenEveryTenSeconds() {
         assumeVirtualTime();
@@ -240,6 +251,7 @@ public abstract class ShardDeploymentContract extends ShardScenario {
         assertThat(plans.get()).isBetween(58, 62);
     }
 
+    @Tag("virtual-time")
     @Test
     void outageLongerThanASessionMovesNothing() {
         assumeVirtualTime();
@@ -258,6 +270,7 @@ public abstract class ShardDeploymentContract extends ShardScenario {
 
     // ---- releases
 
+    @Tag("virtual-time")
     @Test
     void releaseWithAnotherNumberTakesOverAfterTheLastOldOne() {
         assumeVirtualTime();
@@ -279,6 +292,7 @@ public abstract class ShardDeploymentContract extends ShardScenario {
         assertThat(map.current().size()).isEqualTo(15);
     }
 
+    @Tag("virtual-time")
     @Test
     void wrongNumberDoesNotTakeOverDuringARestart() {
         assumeVirtualTime();
@@ -299,6 +313,7 @@ public abstract class ShardDeploymentContract extends ShardScenario {
         assertThat(log.all()).noneMatch(service -> service.instance().equals("wrong"));
     }
 
+    @Tag("virtual-time")
     @Test
     void deletedPlanKeepsTheNumberOfThePresentOwners() {
         assumeVirtualTime();
@@ -316,6 +331,7 @@ public abstract class ShardDeploymentContract extends ShardScenario {
         assertThat(log.servedBy("wrong")).isEmpty();
     }
 
+    @Tag("virtual-time")
     @Test
     void returningOwnerDoesNotServeTheOldNumberOfShards() {
         assumeVirtualTime();
@@ -338,6 +354,7 @@ public abstract class ShardDeploymentContract extends ShardScenario {
         assertThat(log.all()).hasSize(SHARDS + 4);
     }
 
+    @Tag("virtual-time")
     @Test
     void restartBringsItsNewWeightAndGrace() {
         assumeVirtualTime();
@@ -353,6 +370,7 @@ public abstract class ShardDeploymentContract extends ShardScenario {
         assertThat(heavier.shards()).isEmpty();
     }
 
+    @Tag("virtual-time")
     @Test
     void deletingThePlanEndsAReservation() {
         assumeVirtualTime();
@@ -365,6 +383,7 @@ public abstract class ShardDeploymentContract extends ShardScenario {
         serves("c", 6);
     }
 
+    @Tag("virtual-time")
     @Test
     void planOfANewerReleaseIsReplacedAfterARollback() {
         assumeVirtualTime();

@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -67,6 +68,7 @@ public abstract class ShardFailureContract extends ShardScenario {
         assertThat(a.lastFailure().orElseThrow()).hasMessage("the disk is full");
     }
 
+    @Tag("virtual-time")
     @Test
     void failingInstanceGetsFewChancesAndRecovers() {
         assumeVirtualTime();
@@ -87,6 +89,7 @@ public abstract class ShardFailureContract extends ShardScenario {
         assertState(a, RecipeState.ACTIVE);
     }
 
+    @Tag("virtual-time")
     @Test
     void fewFailuresMoveNothing() {
         assumeVirtualTime();
@@ -105,6 +108,7 @@ public abstract class ShardFailureContract extends ShardScenario {
         }
     }
 
+    @Tag("virtual-time")
     @Test
     void exceptionAfterTheStopSignalIsNoFailure() {
         assumeVirtualTime();
@@ -120,6 +124,7 @@ public abstract class ShardFailureContract extends ShardScenario {
         assertState(a, RecipeState.ACTIVE);
     }
 
+    @Tag("virtual-time")
     @Test
     void shardThatFailsEverywhereMovesRarelyAndAlone() {
         assumeVirtualTime();
@@ -143,6 +148,7 @@ public abstract class ShardFailureContract extends ShardScenario {
         assertThat(owners()).hasSize(SHARDS);
     }
 
+    @Tag("virtual-time")
     @Test
     void allShardsAreServedSoonAfterAnOutageOfTheDatabase() {
         assumeVirtualTime();
@@ -165,6 +171,7 @@ public abstract class ShardFailureContract extends ShardScenario {
         owners.forEach(owner -> assertState(owner, RecipeState.ACTIVE));
     }
 
+    @Tag("virtual-time")
     @Test
     void healthyInstanceGetsTheOtherHalfSoonAfterAnOutage() {
         assumeVirtualTime();
@@ -195,6 +202,7 @@ public abstract class ShardFailureContract extends ShardScenario {
         serves("a", 6);
     }
 
+    @Tag("virtual-time")
     @Test
     void onlyInstanceServesAnEvictedShardAfterTheTimeout() {
         assumeVirtualTime();
@@ -209,6 +217,7 @@ public abstract class ShardFailureContract extends ShardScenario {
         assertThat(log.servedBy("a")).hasSize(SHARDS);
     }
 
+    @Tag("virtual-time")
     @Test
     void taskThatHangsAfterStepDownIsReplaced() {
         assumeVirtualTime();
@@ -240,11 +249,13 @@ public abstract class ShardFailureContract extends ShardScenario {
 
     // ---- limits
 
+    @Tag("virtual-time")
     @Test
     void instanceAtALimitHandsItsShardsOn() {
         claimsAreRefused(overloaded());
     }
 
+    @Tag("virtual-time")
     @Test
     void instanceWithoutAccessHandsItsShardsOn() {
         claimsAreRefused(new AccessDeniedException("access is denied", null));
@@ -269,6 +280,7 @@ public abstract class ShardFailureContract extends ShardScenario {
         serves("a", 6);
     }
 
+    @Tag("virtual-time")
     @Test
     void onlyInstanceClaimsAgainWhenAccessIsRestored() {
         assumeVirtualTime();
@@ -285,6 +297,7 @@ public abstract class ShardFailureContract extends ShardScenario {
         serves("a", SHARDS);
     }
 
+    @Tag("virtual-time")
     @Test
     void claimThatFailsWithoutAConnectionIsNoRefusal() {
         assumeVirtualTime();
@@ -306,6 +319,7 @@ public abstract class ShardFailureContract extends ShardScenario {
         fixture().restore(unalteredSession(client));
     }
 
+    @Tag("virtual-time")
     @Test
     void instanceThatCannotReadThePlanGetsNoShards() {
         assumeVirtualTime();

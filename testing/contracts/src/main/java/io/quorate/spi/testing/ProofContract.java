@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The proven deadline: what every lease rests on. */
@@ -122,6 +123,7 @@ interface ProofContract extends ContractWorld {
      * A client that pauses between the sending of a renewal and the arrival of its confirmation must not count from the
      * latter. The world is stepped finely, so that some of the pauses fall between the two.
      */
+    @Tag("virtual-time")
     @Test
     @Guarantee(7)
     default void pauseOfTheClientIsNotCountedAsProven() {
@@ -151,6 +153,7 @@ interface ProofContract extends ContractWorld {
      * from then on in every round. One that counts from the sending may do so by chance, if it renewed the session just
      * before.
      */
+    @Tag("virtual-time")
     @Test
     @Guarantee(7)
     default void lateReplyProvesNoMoreThanAPromptOne() {

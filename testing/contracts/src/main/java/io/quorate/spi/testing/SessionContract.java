@@ -35,6 +35,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Sessions: what they own lives exactly as long as they do, and their end is final and clean. */
@@ -514,6 +515,7 @@ interface SessionContract extends ContractWorld {
 
     // ------------------------------------------------------------ a restored backup, and health
 
+    @Tag("virtual-time")
     @Test
     @Guarantee(2)
     default void serviceThatIsOlderThanWhatWasSeenIsNotBelieved() {

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -226,6 +227,7 @@ public abstract class IdContract extends RecipeContract {
         assertThat(take(1, client.idGenerator(NAME))).isEqualTo(first + 1);
     }
 
+    @Tag("real-time")
     @Test
     void reservedIdsAreAvailableWithoutTheBackend() throws InterruptedException {
         assumeRealTime();

@@ -28,6 +28,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -136,6 +137,7 @@ public abstract class ValueContract extends RecipeContract {
         assertThat(value(number)).isEqualTo(3);
     }
 
+    @Tag("real-time")
     @Test
     void timeoutSaysWhetherAnAdditionMayCount() {
         assumeRealTime();
@@ -352,6 +354,7 @@ public abstract class ValueContract extends RecipeContract {
         return Integer.valueOf(bytes.utf8());
     }
 
+    @Tag("real-time")
     @Test
     void hangingUpdateDoesNotKeepOthersOut() {
         assumeRealTime();
