@@ -6,7 +6,7 @@ import io.quorate.Bytes;
 import io.quorate.embedded.session.Environment;
 import io.quorate.embedded.transport.TcpNetwork;
 import io.quorate.spi.BackendView;
-import io.quorate.testing.FreePorts;
+import io.quorate.support.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

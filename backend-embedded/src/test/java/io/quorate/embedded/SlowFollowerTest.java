@@ -15,7 +15,7 @@ import io.quorate.spi.BackendView;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
-import io.quorate.testing.FreePorts;
+import io.quorate.support.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;

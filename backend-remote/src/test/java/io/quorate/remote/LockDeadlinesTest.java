@@ -16,7 +16,7 @@ import io.quorate.remote.testing.Frame;
 import io.quorate.remote.testing.ZooKeeperProxy;
 import io.quorate.remote.testing.ZooKeeperServers;
 import io.quorate.spi.SessionState;
-import io.quorate.testing.FreePorts;
+import io.quorate.support.FreePorts;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

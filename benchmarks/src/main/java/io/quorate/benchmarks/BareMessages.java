@@ -1,6 +1,6 @@
 package io.quorate.benchmarks;
 
-import io.quorate.testing.FreePorts;
+import io.quorate.support.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

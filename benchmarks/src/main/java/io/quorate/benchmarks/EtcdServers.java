@@ -5,7 +5,7 @@ import io.etcd.jetcd.KV;
 import io.etcd.jetcd.Lock;
 import io.etcd.jetcd.maintenance.StatusResponse;
 import io.etcd.jetcd.support.Observers;
-import io.quorate.testing.FreePorts;
+import io.quorate.support.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import io.quorate.embedded.EnsembleMember;
 import io.quorate.embedded.MemberOptions;
 import io.quorate.embedded.MemberSecurity;
 import io.quorate.spi.Backend;
-import io.quorate.testing.FreePorts;
+import io.quorate.support.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

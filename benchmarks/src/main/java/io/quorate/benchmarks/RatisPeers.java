@@ -1,6 +1,6 @@
 package io.quorate.benchmarks;
 
-import io.quorate.testing.FreePorts;
+import io.quorate.support.FreePorts;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

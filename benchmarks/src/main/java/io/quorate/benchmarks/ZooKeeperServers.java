@@ -1,7 +1,7 @@
 package io.quorate.benchmarks;
 
 import io.quorate.Quorate;
-import io.quorate.testing.FreePorts;
+import io.quorate.support.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

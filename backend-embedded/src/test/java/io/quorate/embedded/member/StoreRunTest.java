@@ -3,7 +3,7 @@ package io.quorate.embedded.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.embedded.log.DiskCoincidence;
-import io.quorate.testing.Seeds;
+import io.quorate.support.Seeds;
 import java.util.EnumSet;
 import java.util.PrimitiveIterator;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package io.quorate.embedded.process;
 
-import io.quorate.testing.FreePorts;
+import io.quorate.support.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

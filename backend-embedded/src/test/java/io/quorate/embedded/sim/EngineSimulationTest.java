@@ -3,7 +3,7 @@ package io.quorate.embedded.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.embedded.member.RuntimeFlaw;
-import io.quorate.testing.Seeds;
+import io.quorate.support.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -2,8 +2,8 @@ package io.quorate.embedded.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.support.Seeds;
 import io.quorate.support.Thorough;
-import io.quorate.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

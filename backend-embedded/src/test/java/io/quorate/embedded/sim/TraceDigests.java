@@ -2,7 +2,7 @@ package io.quorate.embedded.sim;
 
 import io.quorate.embedded.member.RuntimeFlaw;
 import io.quorate.embedded.sim.recipes.RecipeRun;
-import io.quorate.testing.Seeds;
+import io.quorate.support.Seeds;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 

@@ -2,7 +2,7 @@ package io.quorate.embedded.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.testing.FreePorts;
+import io.quorate.support.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.quorate.embedded.tree;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.testing.Seeds;
+import io.quorate.support.Seeds;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

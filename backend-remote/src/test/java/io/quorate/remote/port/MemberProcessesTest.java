@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.embedded.EnsembleMember;
 import io.quorate.embedded.MemberOptions;
-import io.quorate.testing.FreePorts;
+import io.quorate.support.FreePorts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -9,7 +9,7 @@ import io.quorate.embedded.testing.InstanceSpec;
 import io.quorate.embedded.testing.TestingCluster;
 import io.quorate.embedded.testing.TestingServer;
 import io.quorate.embedded.testing.TestingZooKeeperServer;
-import io.quorate.testing.FreePorts;
+import io.quorate.support.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

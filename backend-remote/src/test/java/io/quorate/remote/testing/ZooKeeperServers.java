@@ -2,7 +2,7 @@ package io.quorate.remote.testing;
 
 import static io.quorate.remote.testing.Conditions.await;
 
-import io.quorate.testing.FreePorts;
+import io.quorate.support.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

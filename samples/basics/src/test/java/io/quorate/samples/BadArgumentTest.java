@@ -19,7 +19,7 @@ import io.quorate.samples.lock.PoliteHolder;
 import io.quorate.samples.lock.SharedCatalog;
 import io.quorate.samples.quorum.Failover;
 import io.quorate.samples.quorum.ThreeProcesses;
-import io.quorate.testing.FreePorts;
+import io.quorate.support.FreePorts;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;

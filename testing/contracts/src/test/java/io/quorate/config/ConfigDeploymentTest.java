@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Live configurations in virtual time: restarts, releases side by side, outages, and user code that fails or hangs. */
 @ParameterizedClass
-@MethodSource("io.quorate.testing.Seeds#ofContracts")
+@MethodSource("io.quorate.support.Seeds#ofContracts")
 final class ConfigDeploymentTest extends RecipeContract {
 
     private static final String NAME = "shop";

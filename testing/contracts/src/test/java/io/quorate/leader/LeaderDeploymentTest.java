@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * hangs.
  */
 @ParameterizedClass
-@MethodSource("io.quorate.testing.Seeds#ofContracts")
+@MethodSource("io.quorate.support.Seeds#ofContracts")
 final class LeaderDeploymentTest extends RecipeContract {
 
     private static final String NAME = "billing";

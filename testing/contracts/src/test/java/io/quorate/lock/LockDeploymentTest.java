@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Locks and semaphores in virtual time: restarts, releases side by side, outages, and user code that fails or hangs.
  */
 @ParameterizedClass
-@MethodSource("io.quorate.testing.Seeds#ofContracts")
+@MethodSource("io.quorate.support.Seeds#ofContracts")
 final class LockDeploymentTest extends RecipeContract {
 
     private static final String NAME = "orders";

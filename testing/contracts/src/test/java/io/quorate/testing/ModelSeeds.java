@@ -1,6 +1,7 @@
 package io.quorate.testing;
 
 import io.quorate.spi.testing.ModelFixture;
+import io.quorate.support.Seeds;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;

@@ -2,7 +2,7 @@ package io.quorate.embedded.sim.recipes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.testing.Seeds;
+import io.quorate.support.Seeds;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Scheduled jobs during outages and hangs that outlast a session, in virtual time. */
 @ParameterizedClass
-@MethodSource("io.quorate.testing.Seeds#ofContracts")
+@MethodSource("io.quorate.support.Seeds#ofContracts")
 final class JobOutageTest extends JobContract {
 
     private final long seed;

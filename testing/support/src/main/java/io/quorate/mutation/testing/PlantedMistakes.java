@@ -1,6 +1,6 @@
 package io.quorate.mutation.testing;
 
-import io.quorate.testing.Seeds;
+import io.quorate.support.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;

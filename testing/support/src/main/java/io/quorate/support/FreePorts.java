@@ -1,4 +1,4 @@
-package io.quorate.testing;
+package io.quorate.support;
 
 import java.io.IOException;
 import java.net.BindException;

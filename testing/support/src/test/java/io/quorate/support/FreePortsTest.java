@@ -1,4 +1,4 @@
-package io.quorate.testing;
+package io.quorate.support;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

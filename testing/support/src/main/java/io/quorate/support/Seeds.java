@@ -1,4 +1,4 @@
-package io.quorate.testing;
+package io.quorate.support;
 
 import io.quorate.mutation.testing.MutatedClasses;
 import java.util.function.BooleanSupplier;
