@@ -239,8 +239,9 @@ final class JobTerm {
         if (!hasWarned && record.decidedUntil().isAfter(now.plus(job.settings().tolerance()))) {
             hasWarned = true;
             log.warn(
-                    "Scheduled job '{}' has run for {} already, but the clock of this instance says {}: it runs again after that"
-                            + " time. Compare the clocks of the instances. If that run was wrong, delete {}",
+                    "Scheduled job '{}' has run for {} already, but the clock of this instance says {}: it runs again"
+                            + " after that time. Compare the clocks of the instances."
+                            + " If that run was wrong, delete {}",
                     job.name(),
                     record.decidedUntil(),
                     now,
