@@ -47,6 +47,9 @@ final class JobTerm {
      */
     private static final Duration ENTRY_TIMEOUT = Duration.ofSeconds(2);
 
+    /** How long a term waits before it yields, so that the instance of the last run has joined the queue again. */
+    private static final Duration YIELD_DELAY = Duration.ofMillis(200);
+
     private final Job job;
     private final Leadership term;
     private final Standby standby;
@@ -155,7 +158,8 @@ final class JobTerm {
         } else if (!job.entry().isKnown()) {
             timer.set(ENTRY_TIMEOUT, () -> finish(null));
         } else if (yields()) {
-            finish(null);
+            isBusy = true;
+            timer.set(YIELD_DELAY, () -> finish(null));
         } else {
             timer.cancel();
             isBusy = true;

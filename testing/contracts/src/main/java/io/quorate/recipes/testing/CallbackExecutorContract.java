@@ -308,7 +308,7 @@ public abstract class CallbackExecutorContract extends RecipeContract {
             try {
                 return await(client.lock(NAME).acquireAsync());
             } catch (BackendUnavailableException e) {
-                assertThat(e).hasMessageContaining("given back");
+                assertThat(e).hasMessageContaining("granted and released");
             }
         }
     }
