@@ -55,6 +55,11 @@ final class Corrections {
         return next;
     }
 
+    /** Returns whether a record lacks a correction. */
+    boolean changes(JobRecord record) {
+        return !applyTo(record).equals(record);
+    }
+
     /** Takes back a claim whose task has not begun. It has no effect if an operator has deleted the entry since. */
     JobRecord takenBack(JobRecord record, long token, boolean requested) {
         Optional<Run> found = unfinished(record, token);

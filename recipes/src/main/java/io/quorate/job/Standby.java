@@ -38,10 +38,13 @@ final class Standby {
 
     /** Notes the time if the job has advanced since the last call. */
     void noteAdvances(Instant now) {
-        long seen = job.entry().seen().advances();
-        if (seen != advances) {
-            advances = seen;
-            job.dueTimes().served(now);
+        SeenEntry seen = job.entry().seen();
+        if (seen.advances() != advances) {
+            advances = seen.advances();
+            // An own claim that arrives after its term has ended does not show that the job was served meanwhile.
+            if (seen.record().filter(job.corrections()::changes).isEmpty()) {
+                job.dueTimes().served(now);
+            }
         }
     }
 
