@@ -13,7 +13,7 @@ import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.Snapshot;
 import io.quorate.spi.testing.BackendFixture;
-import io.quorate.spi.testing.Fault;
+import io.quorate.spi.testing.FaultKind;
 import io.quorate.spi.testing.ServiceState;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -86,9 +86,9 @@ final class EmbeddedFixture implements BackendFixture {
     }
 
     @Override
-    public void require(Fault... needed) {
+    public void require(FaultKind... needed) {
         BackendFixture.super.require(needed);
-        if (List.of(needed).contains(Fault.HANG)) {
+        if (List.of(needed).contains(FaultKind.HANG)) {
             timeout = SHORT_TIMEOUT;
         }
     }
@@ -121,17 +121,17 @@ final class EmbeddedFixture implements BackendFixture {
     }
 
     @Override
-    public Set<Fault> faults() {
-        EnumSet<Fault> faults = EnumSet.of(
-                Fault.CUT,
-                Fault.HANG,
-                Fault.EXPIRE,
-                Fault.LOSE_REPLY,
-                Fault.LOSE_REQUEST,
-                Fault.STOP_SERVICE,
-                Fault.DELETE_RAW);
+    public Set<FaultKind> faults() {
+        EnumSet<FaultKind> faults = EnumSet.of(
+                FaultKind.CUT,
+                FaultKind.HANG,
+                FaultKind.EXPIRE,
+                FaultKind.LOSE_REPLY,
+                FaultKind.LOSE_REQUEST,
+                FaultKind.STOP_SERVICE,
+                FaultKind.DELETE_RAW);
         if (members > 1) {
-            faults.add(Fault.KILL_LEADER);
+            faults.add(FaultKind.KILL_LEADER);
         }
         return faults;
     }

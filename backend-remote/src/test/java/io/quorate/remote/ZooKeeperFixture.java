@@ -9,7 +9,7 @@ import io.quorate.remote.testing.ZooKeeperServers;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Session;
 import io.quorate.spi.testing.BackendFixture;
-import io.quorate.spi.testing.Fault;
+import io.quorate.spi.testing.FaultKind;
 import io.quorate.spi.testing.ServiceState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -65,14 +65,14 @@ class ZooKeeperFixture implements BackendFixture {
     private static final AtomicInteger FIXTURES = new AtomicInteger();
 
     private final TestedServers servers;
-    private final EnumSet<Fault> faults = EnumSet.of(
-            Fault.CUT,
-            Fault.HANG,
-            Fault.EXPIRE,
-            Fault.LOSE_REPLY,
-            Fault.LOSE_REQUEST,
-            Fault.STOP_SERVICE,
-            Fault.DELETE_RAW);
+    private final EnumSet<FaultKind> faults = EnumSet.of(
+            FaultKind.CUT,
+            FaultKind.HANG,
+            FaultKind.EXPIRE,
+            FaultKind.LOSE_REPLY,
+            FaultKind.LOSE_REQUEST,
+            FaultKind.STOP_SERVICE,
+            FaultKind.DELETE_RAW);
     private final Key backendNamespace;
     private final Key sessionNamespace;
     private final Duration minSessionTimeout;
@@ -137,7 +137,7 @@ class ZooKeeperFixture implements BackendFixture {
         this.sessionNamespace = sessionNamespace;
         this.minSessionTimeout = minSessionTimeout;
         if (servers.size() > 1) {
-            faults.add(Fault.KILL_LEADER);
+            faults.add(FaultKind.KILL_LEADER);
         }
         this.backend = make();
     }
@@ -221,9 +221,9 @@ class ZooKeeperFixture implements BackendFixture {
     }
 
     @Override
-    public void require(Fault... needed) {
+    public void require(FaultKind... needed) {
         BackendFixture.super.require(needed);
-        if (!Collections.disjoint(List.of(needed), Set.of(Fault.CUT, Fault.HANG, Fault.STOP_SERVICE))) {
+        if (!Collections.disjoint(List.of(needed), Set.of(FaultKind.CUT, FaultKind.HANG, FaultKind.STOP_SERVICE))) {
             timeout = SHORT_TIMEOUT;
         }
     }
@@ -276,7 +276,7 @@ class ZooKeeperFixture implements BackendFixture {
     }
 
     @Override
-    public Set<Fault> faults() {
+    public Set<FaultKind> faults() {
         return faults;
     }
 

@@ -192,13 +192,13 @@ final class DurableStoreTest {
     void errorFailsTheStoreAndNotItsThread() throws InterruptedException {
         SimulatedDisk disk = new SimulatedDisk();
         StoreIncarnation run = new StoreIncarnation(disk);
-        Error planted = new OutOfMemoryError("planted");
+        Error injected = new OutOfMemoryError("injected");
         run.store.open(run);
         run.store.readSnapshot(LogPoint.GENESIS, 0, 1, content -> {
-            throw planted;
+            throw injected;
         });
         run.work();
-        assertThat(run.failure).isSameAs(planted);
+        assertThat(run.failure).isSameAs(injected);
         run.store.close();
         run.work();
         assertThat(disk.isLocked()).isFalse();

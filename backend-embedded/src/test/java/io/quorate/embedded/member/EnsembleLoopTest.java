@@ -143,7 +143,7 @@ final class EnsembleLoopTest {
     @Test
     void threadContinuesAfterAnError() {
         loop.start();
-        for (Error error : new Error[] {new OutOfMemoryError("planted"), new StackOverflowError("planted")}) {
+        for (Error error : new Error[] {new OutOfMemoryError("injected"), new StackOverflowError("injected")}) {
             work.whenDone = () -> {
                 work.whenDone = () -> {};
                 throw error;

@@ -71,7 +71,7 @@ public final class SteppedStore implements MemberStore {
         /** Whether this reports that something does not hold, rather than a failure of the storage. */
         boolean isViolation(Throwable cause);
 
-        /** Whether a planted bug is at work. */
+        /** Whether a mutant is active. */
         boolean has(RuntimeFlaw flaw);
     }
 
@@ -407,7 +407,7 @@ public final class SteppedStore implements MemberStore {
             compareWithImage(opened, recovered);
             image.recovered(recovered.state(), recovered.records());
             surroundings.onRecovered(opened.storage().report(), snapshot, recovered.records());
-            member().recovered(planted(recovered));
+            member().recovered(mutated(recovered));
         }
 
         @Override
@@ -458,8 +458,8 @@ public final class SteppedStore implements MemberStore {
         }
     }
 
-    /** Reports the recovered data, unless a mistake is planted. */
-    private Recovered planted(Recovered recovered) {
+    /** Reports the recovered data, unless a mutant changes it. */
+    private Recovered mutated(Recovered recovered) {
         List<LogRecord> records = recovered.records();
         if (surroundings.has(RuntimeFlaw.RECOVERY_FORGETS_A_RECORD) && !records.isEmpty()) {
             records = records.subList(0, records.size() - 1);

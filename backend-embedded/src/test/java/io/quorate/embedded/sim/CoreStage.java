@@ -14,13 +14,13 @@ final class CoreStage implements Sweepable {
             "  (LEADING|FOLLOWING|LOOKING|HALTED|truncate|install|halt|handed|send (Diff|Truncate|Snapshot)"
                     + "|send Admit|send Replaced|send AckEpoch.counted=false).*");
 
-    private final Planted planted;
+    private final EnvironmentMutant mutant;
     private final List<String> output;
     private @Nullable SimulatedEnsemble ensemble;
     private boolean tracing = true;
 
-    CoreStage(Planted planted, List<String> output) {
-        this.planted = planted;
+    CoreStage(EnvironmentMutant mutant, List<String> output) {
+        this.mutant = mutant;
         this.output = output;
     }
 
@@ -78,7 +78,7 @@ final class CoreStage implements Sweepable {
 
     private void start(int members) {
         SimulatedEnsemble fresh =
-                new SimulatedEnsemble(members, ObservedEnsemble.Times.USUAL, Pace.STEADY, planted.disk(), ZabPeer::new);
+                new SimulatedEnsemble(members, ObservedEnsemble.Times.USUAL, Pace.STEADY, mutant.disk(), ZabPeer::new);
         fresh.trace(this::note);
         ensemble = fresh;
         fresh.start(() -> SimulatedEnsemble.TICK);

@@ -26,14 +26,14 @@ final class EngineStage implements Sweepable {
             "(session|told|batch|dies|power cut|process death|halted|stopped|  (truncate|install|keep|recovered|storage"
                     + "|send (Diff|Truncate|Snapshot))).*");
 
-    private final Planted planted;
+    private final EnvironmentMutant mutant;
     private final List<String> output;
     private final Map<String, EngineClient> clients = new TreeMap<>();
     private @Nullable EngineWorld world;
     private boolean tracing = true;
 
-    EngineStage(Planted planted, List<String> output) {
-        this.planted = planted;
+    EngineStage(EnvironmentMutant mutant, List<String> output) {
+        this.mutant = mutant;
         this.output = output;
     }
 
@@ -131,7 +131,7 @@ final class EngineStage implements Sweepable {
                 Pace.STEADY,
                 new SimRandom(1),
                 0,
-                planted.runtime());
+                mutant.runtime());
         world = fresh;
         TreeLimits usual = fresh.limits();
         fresh.limit(new TreeLimits(

@@ -188,7 +188,7 @@ final class EngineWorld extends ObservedEnsemble<EngineNode> implements WatchedH
         return sometimes;
     }
 
-    /** Returns 0. With a planted mistake, returns another number each time. */
+    /** Returns 0. With a mutant, returns another number each time. */
     long unseeded() {
         return flaw == RuntimeFlaw.CHOICE_WITHOUT_SEED ? System.nanoTime() & 1 : 0;
     }

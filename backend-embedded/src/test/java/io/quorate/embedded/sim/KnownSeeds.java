@@ -9,9 +9,9 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches for a schedule that detects a planted mistake. It first tries the seed in {@code planted-seeds.properties}
- * that detected it before, because some mistakes appear in only one of thousands of schedules. If a change of the
- * engine has changed that schedule, the search continues from seed 1, and prints the new line for the file.
+ * Searches for a schedule that detects a mutant. It first tries the seed in {@code mutant-seeds.properties} that
+ * detected it before, because some mistakes appear in only one of thousands of schedules. If a change of the engine has
+ * changed that schedule, the search continues from seed 1, and prints the new line for the file.
  */
 public final class KnownSeeds {
 
@@ -41,7 +41,7 @@ public final class KnownSeeds {
     private static long known(String mistake) {
         Properties seeds = new Properties();
         try (InputStream in =
-                Objects.requireNonNull(KnownSeeds.class.getResourceAsStream("/planted-seeds.properties"))) {
+                Objects.requireNonNull(KnownSeeds.class.getResourceAsStream("/mutant-seeds.properties"))) {
             seeds.load(in);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -6,7 +6,7 @@ import io.quorate.embedded.tree.Request;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Changes messages according to a planted mistake of their sender. */
+/** Changes messages according to a mutant of their sender. */
 final class MessageMutation {
 
     private static final List<PeerMessage> NOTHING = List.of();

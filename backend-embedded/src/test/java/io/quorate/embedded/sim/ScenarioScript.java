@@ -23,18 +23,18 @@ final class ScenarioScript {
     private final List<String> output = new ArrayList<>();
     private final Stage stage;
 
-    private ScenarioScript(List<String> script, Planted planted) {
-        stage = stage(script, planted, output);
+    private ScenarioScript(List<String> script, EnvironmentMutant mutant) {
+        stage = stage(script, mutant, output);
     }
 
     /** Runs the commands of a script, and returns it with their current output. */
     static List<String> replay(List<String> script) {
-        return replay(script, Planted.NOTHING);
+        return replay(script, EnvironmentMutant.NOTHING);
     }
 
-    /** Runs the commands of a script while a mistake is planted. */
-    static List<String> replay(List<String> script, Planted planted) {
-        ScenarioScript run = new ScenarioScript(script, planted);
+    /** Runs the commands of a script on a mutant. */
+    static List<String> replay(List<String> script, EnvironmentMutant mutant) {
+        ScenarioScript run = new ScenarioScript(script, mutant);
         List<String> result = new ArrayList<>();
         boolean expected = false;
         for (String line : script) {
@@ -65,7 +65,7 @@ final class ScenarioScript {
      * @return whether the member had that many effects
      */
     static boolean sweep(List<String> script, int member, int effects) {
-        ScenarioScript run = new ScenarioScript(script, Planted.NOTHING);
+        ScenarioScript run = new ScenarioScript(script, EnvironmentMutant.NOTHING);
         Sweepable stage = (Sweepable) run.stage;
         for (String line : commands(script)) {
             String[] words = line.split(" +");
@@ -122,14 +122,14 @@ final class ScenarioScript {
         }
     }
 
-    private static Stage stage(List<String> script, Planted planted, List<String> output) {
+    private static Stage stage(List<String> script, EnvironmentMutant mutant, List<String> output) {
         for (String line : script) {
             switch (line.split(" ", 2)[0]) {
                 case "ensemble" -> {
-                    return new CoreStage(planted, output);
+                    return new CoreStage(mutant, output);
                 }
                 case "engine" -> {
-                    return new EngineStage(planted, output);
+                    return new EngineStage(mutant, output);
                 }
                 case "disk" -> {
                     return new DiskStage(output);

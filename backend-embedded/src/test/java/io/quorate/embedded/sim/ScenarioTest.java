@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
 import io.quorate.embedded.EmbeddedEnsemble;
+import io.quorate.mutation.testing.Mutants;
 import io.quorate.mutation.testing.MutatedClasses;
 import io.quorate.mutation.testing.Mutation;
-import io.quorate.mutation.testing.PlantedMistakes;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Files;
@@ -83,11 +83,11 @@ class ScenarioTest {
     }
 
     static List<Row> rowsWithMistakes() throws IOException {
-        return PlantedMistakes.ofThisRun(
+        return Mutants.ofThisRun(
                 rows().stream().filter(row -> !row.mistakes().isEmpty()).toList());
     }
 
-    /** Each scenario must detect its planted mistake. */
+    /** Each scenario must detect its mutant. */
     @ParameterizedTest
     @MethodSource("rowsWithMistakes")
     void scenarioDetectsItsMistake(Row row) throws Exception {
@@ -115,7 +115,7 @@ class ScenarioTest {
         } else if (mistake.startsWith("source.")) {
             mutations = SourceBug.valueOf(name).mutations;
         } else {
-            return script -> ScenarioScript.replay(script, Planted.of(mistake));
+            return script -> ScenarioScript.replay(script, EnvironmentMutant.of(mistake));
         }
         MutatedClasses classes = MutatedClasses.with(mutations, Quorate.class, EmbeddedEnsemble.class);
         return script -> classes.call(ScenarioScript.class, "replay", script);

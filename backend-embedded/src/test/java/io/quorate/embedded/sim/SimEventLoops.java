@@ -7,7 +7,7 @@ import io.quorate.spi.Ticker;
 import java.util.Deque;
 import java.util.function.IntUnaryOperator;
 
-/** The event loops of a simulated client, with planted mistakes. */
+/** The event loops of a simulated client, with mutants. */
 final class SimEventLoops extends SteppedEventLoops {
 
     private final RuntimeFlaw flaw;

@@ -3,8 +3,8 @@ package io.quorate.breaker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
+import io.quorate.mutation.testing.Mutants;
 import io.quorate.mutation.testing.MutatedClasses;
-import io.quorate.mutation.testing.PlantedMistakes;
 import io.quorate.support.Seeds;
 import io.quorate.support.Thorough;
 import java.util.List;
@@ -36,14 +36,14 @@ final class SharedBreakerSimulationTest {
     }
 
     static List<Mistake> mistakes() {
-        return PlantedMistakes.ofThisRun(List.of(Mistake.values()), mistake -> List.of(mistake.mutation));
+        return Mutants.ofThisRun(List.of(Mistake.values()), mistake -> List.of(mistake.mutation));
     }
 
     /** A check that cannot fail proves nothing. */
     @ParameterizedTest
     @MethodSource("mistakes")
     @Thorough
-    void everyPlantedMistakeIsNoticed(Mistake mistake) throws Exception {
+    void everyMutantIsCaught(Mistake mistake) throws Exception {
         MutatedClasses classes = MutatedClasses.with(List.of(mistake.mutation), Quorate.class);
 
         assertThat(classes.call(Mistake.class, "isNoticed", mistake.name())).isEqualTo(true);

@@ -3,9 +3,9 @@ package io.quorate.spi;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.mutation.testing.FirstFailure;
+import io.quorate.mutation.testing.Mutants;
 import io.quorate.mutation.testing.MutatedClasses;
 import io.quorate.mutation.testing.Mutation;
-import io.quorate.mutation.testing.PlantedMistakes;
 import io.quorate.spi.testing.BackendContract;
 import io.quorate.spi.testing.BackendFixture;
 import io.quorate.spi.testing.ModelBackend;
@@ -35,11 +35,11 @@ class ModelMutantsTest {
 
     @Test
     void contractDetectsEveryMutant() throws Exception {
-        PlantedMistakes planted = new PlantedMistakes();
-        for (ModelMutant mutant : PlantedMistakes.ofThisRun(List.of(ModelMutant.values()), ModelMutant::mutations)) {
-            planted.report(mutant.name(), firstFailureWith(mutant.mutations()));
+        Mutants mutants = new Mutants();
+        for (ModelMutant mutant : Mutants.ofThisRun(List.of(ModelMutant.values()), ModelMutant::mutations)) {
+            mutants.report(mutant.name(), firstFailureWith(mutant.mutations()));
         }
-        assertThat(planted.missed()).isEmpty();
+        assertThat(mutants.missed()).isEmpty();
     }
 
     /** Otherwise a failure that comes from reloading the classes would count as a detection. */

@@ -15,7 +15,7 @@ public final class Seeds {
     /** How many times as many seeds a search may take, so that no test depends on luck. */
     private static final int SEARCH_FACTOR = 20;
 
-    /** A search for a planted mistake ends with the first failure, and must not miss the mistake by chance. */
+    /** A search for a mutant ends with the first failure, and must not miss the mutant by chance. */
     private static final boolean HAS_A_MISTAKE =
             Seeds.class.getClassLoader().getClass().getName().equals(MutatedClasses.class.getName());
 
@@ -54,7 +54,7 @@ public final class Seeds {
 
     /**
      * Returns how many seeds a test tries that usually tries so many: fewer in a quick run, and more of them if it has
-     * to notice a planted mistake.
+     * to notice a mutant.
      */
     public static int count(int usual) {
         return HAS_A_MISTAKE ? SEARCH_FACTOR * usual : ofThisRun(usual);

@@ -17,7 +17,7 @@ import io.quorate.recipe.RecipeState;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
-import io.quorate.spi.testing.Fault;
+import io.quorate.spi.testing.FaultKind;
 import io.quorate.testing.AlteredBackend;
 import io.quorate.testing.RecipeContract;
 import java.time.Duration;
@@ -127,7 +127,7 @@ public abstract class BarrierContract extends RecipeContract {
 
     @Test
     void noPartyEntersEarly() {
-        fixture().require(Fault.CUT);
+        fixture().require(FaultKind.CUT);
         Watcher<SortedMap<Key, Entry>> queue = watch();
         Quorate client = open("ana");
         CompletableFuture<Arrival> ana = client.barrier(NAME, 3).enterAsync(LONG);
@@ -301,7 +301,7 @@ public abstract class BarrierContract extends RecipeContract {
 
     @Test
     void expiredPartyBreaksTheRound() {
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         List<Arrival> arrivals = enterAll();
         CompletableFuture<Void> leaving = arrivals.get(0).leaveAsync(LONG);
 
@@ -314,7 +314,7 @@ public abstract class BarrierContract extends RecipeContract {
 
     @Test
     void waitingPartyWhoseSessionExpiresLinesUpAgain() {
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         Watcher<SortedMap<Key, Entry>> queue = watch();
         Quorate client = open("ana");
         CompletableFuture<Arrival> ana = client.barrier(NAME, 3).enterAsync(LONG);
@@ -332,7 +332,7 @@ public abstract class BarrierContract extends RecipeContract {
 
     @Test
     void refusedPartyLinesUpOnTheNextSession() {
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         AtomicInteger requests = new AtomicInteger();
         Backend backend = AlteredBackend.of(
                 fixture().newBackend(),
@@ -350,7 +350,7 @@ public abstract class BarrierContract extends RecipeContract {
 
     @Test
     void deletedPartiesLineUpAgainOrBreakTheRound() {
-        fixture().require(Fault.DELETE_RAW);
+        fixture().require(FaultKind.DELETE_RAW);
         Watcher<SortedMap<Key, Entry>> queue = watch();
         List<CompletableFuture<Arrival>> entering = new ArrayList<>();
         for (String owner : List.of("ana", "ben")) {
@@ -381,7 +381,7 @@ public abstract class BarrierContract extends RecipeContract {
 
     @Test
     void lostRepliesChangeNothing() {
-        fixture().require(Fault.LOSE_REPLY);
+        fixture().require(FaultKind.LOSE_REPLY);
         Watcher<SortedMap<Key, Entry>> queue = watch();
         List<Quorate> clients = List.of(open("ana"), open("ben"));
         CompletableFuture<Arrival> ana = clients.get(0).barrier(NAME, 2).enterAsync(LONG);
@@ -399,7 +399,7 @@ public abstract class BarrierContract extends RecipeContract {
 
     @Test
     void barrierSurvivesTheDeathOfTheServicesLeader() {
-        fixture().require(Fault.KILL_LEADER);
+        fixture().require(FaultKind.KILL_LEADER);
         Watcher<SortedMap<Key, Entry>> queue = watch();
         CompletableFuture<Arrival> ana = open("ana").barrier(NAME, 2).enterAsync(LONG);
         awaitParties(queue, 1);
@@ -415,7 +415,7 @@ public abstract class BarrierContract extends RecipeContract {
     @Tag("real-time")
     @Test
     void enteringEndsInTimeWhileTheServiceIsDown() {
-        fixture().require(Fault.STOP_SERVICE);
+        fixture().require(FaultKind.STOP_SERVICE);
         assumeRealTime();
         DistributedBarrier connected = barrier("ana");
         fixture().stopService();

@@ -9,7 +9,7 @@ import io.quorate.barrier.DistributedCountDownLatch;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
-import io.quorate.spi.testing.Fault;
+import io.quorate.spi.testing.FaultKind;
 import io.quorate.testing.RecipeContract;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,7 +51,7 @@ public abstract class BarrierDeploymentContract extends RecipeContract {
 
     /** Kills a process that waits for 3 parties, runs an action, and then ends the session of that process. */
     private void whileTheOldSessionOfAnaLives(Runnable action) {
-        fixture().require(Fault.HANG, Fault.EXPIRE);
+        fixture().require(FaultKind.HANG, FaultKind.EXPIRE);
         Quorate old = open("ana");
         Session killed = session(old);
         CompletableFuture<Arrival> waiting = arrive(old, 3);

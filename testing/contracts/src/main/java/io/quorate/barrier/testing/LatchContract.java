@@ -9,7 +9,7 @@ import io.quorate.Quorate;
 import io.quorate.SessionClosedException;
 import io.quorate.TimeoutExceededException;
 import io.quorate.barrier.DistributedCountDownLatch;
-import io.quorate.spi.testing.Fault;
+import io.quorate.spi.testing.FaultKind;
 import io.quorate.testing.RecipeContract;
 import java.time.Duration;
 import java.util.List;
@@ -142,7 +142,7 @@ public abstract class LatchContract extends RecipeContract {
 
     @Test
     void partWithLostReplyIsCounted() {
-        fixture().require(Fault.LOSE_REPLY);
+        fixture().require(FaultKind.LOSE_REPLY);
         Quorate client = open("ana");
         DistributedCountDownLatch latch = client.countDownLatch(NAME, 2);
         await(latch.countDownAsync("part-1"));
@@ -155,7 +155,7 @@ public abstract class LatchContract extends RecipeContract {
 
     @Test
     void waiterSurvivesTheEndOfItsSession() {
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         Quorate client = open("waiter");
         CompletableFuture<Void> open = client.countDownLatch(NAME, 2).awaitAsync();
         DistributedCountDownLatch ana = latch("ana", 2);
@@ -169,7 +169,7 @@ public abstract class LatchContract extends RecipeContract {
 
     @Test
     void deletedPartIsMissingAgain() {
-        fixture().require(Fault.DELETE_RAW);
+        fixture().require(FaultKind.DELETE_RAW);
         DistributedCountDownLatch ana = latch("ana", 2);
         await(ana.countDownAsync("part-1"));
         CompletableFuture<Void> open = latch("waiter", 2).awaitAsync();
@@ -185,7 +185,7 @@ public abstract class LatchContract extends RecipeContract {
 
     @Test
     void latchSurvivesTheDeathOfTheServicesLeader() {
-        fixture().require(Fault.KILL_LEADER);
+        fixture().require(FaultKind.KILL_LEADER);
         DistributedCountDownLatch ana = latch("ana", 2);
         CompletableFuture<Void> open = latch("waiter", 2).awaitAsync();
         await(ana.countDownAsync("part-1"));

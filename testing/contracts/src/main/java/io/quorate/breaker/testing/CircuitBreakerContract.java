@@ -16,7 +16,7 @@ import io.quorate.breaker.CircuitBreakerOptions;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
-import io.quorate.spi.testing.Fault;
+import io.quorate.spi.testing.FaultKind;
 import io.quorate.spi.testing.OneThread;
 import java.io.IOException;
 import java.time.Duration;
@@ -189,7 +189,7 @@ public abstract class CircuitBreakerContract extends BreakerCallContract {
 
     @Test
     void permitOfADeadInstanceIsFree() {
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         CircuitBreakerOptions one = QUICK.toBuilder()
                 .permittedProbes(1)
                 .probeTimeout(Duration.ofHours(1))
@@ -351,7 +351,7 @@ public abstract class CircuitBreakerContract extends BreakerCallContract {
 
     @Test
     void cutOffInstanceDecidesAloneAndRejoins() {
-        fixture().require(Fault.CUT);
+        fixture().require(FaultKind.CUT);
         Quorate cut = open("cut");
         CircuitBreaker a = breaker(cut, LASTING);
         CircuitBreaker b = breaker(open("b"), QUICK);
@@ -379,7 +379,7 @@ public abstract class CircuitBreakerContract extends BreakerCallContract {
 
     @Test
     void breakerClosesForAllAfterTheDeathOfTheLeader() {
-        fixture().require(Fault.KILL_LEADER);
+        fixture().require(FaultKind.KILL_LEADER);
         CircuitBreaker a = breaker(open("a"), QUICK);
         CircuitBreaker b = breaker(open("b"), QUICK);
         fail(a, 20);
@@ -401,7 +401,7 @@ public abstract class CircuitBreakerContract extends BreakerCallContract {
 
     @Test
     void instanceContinuesWithItsNextSession() {
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         Quorate client = open("a");
         CircuitBreaker a = breaker(client, LASTING);
         CircuitBreaker b = breaker(open("b"), LASTING);
@@ -453,7 +453,7 @@ public abstract class CircuitBreakerContract extends BreakerCallContract {
 
     @Test
     void stateThatAnOperatorDeletedIsClosed() {
-        fixture().require(Fault.DELETE_RAW);
+        fixture().require(FaultKind.DELETE_RAW);
         CircuitBreaker a = breaker(open("a"), LASTING);
         fail(a, 20);
         eventually(() -> isOpen(a), "the breaker is open");

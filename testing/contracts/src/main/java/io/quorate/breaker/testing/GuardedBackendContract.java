@@ -23,7 +23,7 @@ import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.Watch;
 import io.quorate.spi.testing.BackendFixture;
-import io.quorate.spi.testing.Fault;
+import io.quorate.spi.testing.FaultKind;
 import io.quorate.testing.RecipeContract;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -95,7 +95,7 @@ public abstract class GuardedBackendContract extends RecipeContract {
 
     @Test
     void guardFollowsTheMembersWithoutAnyOperation() {
-        guarded.require(Fault.STOP_SERVICE);
+        guarded.require(FaultKind.STOP_SERVICE);
         GuardedBackend guard = guard(BY_MEMBERS);
         Session session = open(guard);
         awaitAnswer(session);
@@ -114,7 +114,7 @@ public abstract class GuardedBackendContract extends RecipeContract {
 
     @Test
     void unansweredOperationsOpenItAndItsOwnReadClosesIt() {
-        guarded.require(Fault.HANG);
+        guarded.require(FaultKind.HANG);
         GuardedBackend guard = guard(CONFIG.toBuilder()
                 .requestVolumeThreshold(5)
                 .failureRatio(0.5)
@@ -228,7 +228,7 @@ public abstract class GuardedBackendContract extends RecipeContract {
 
     @Test
     void operationsPassAgainOnceThereIsAnotherLeader() {
-        guarded.require(Fault.KILL_LEADER);
+        guarded.require(FaultKind.KILL_LEADER);
         GuardedBackend guard = guard(BY_MEMBERS);
         Session session = open(guard);
         awaitAnswer(session);

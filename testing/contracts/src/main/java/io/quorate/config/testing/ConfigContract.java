@@ -21,7 +21,7 @@ import io.quorate.config.ConfigWatcher;
 import io.quorate.config.DefaultValue;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
-import io.quorate.spi.testing.Fault;
+import io.quorate.spi.testing.FaultKind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -215,7 +215,7 @@ public abstract class ConfigContract extends ConfigFaultContract {
 
     @Test
     void deletedConfigurationCanBePublishedAgain() {
-        fixture().require(Fault.DELETE_RAW);
+        fixture().require(FaultKind.DELETE_RAW);
         Quorate client = open("a");
         publish(client, limits(1, 5));
         publish(client, limits(1, 6));

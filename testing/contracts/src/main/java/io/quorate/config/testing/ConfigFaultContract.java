@@ -11,7 +11,7 @@ import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
-import io.quorate.spi.testing.Fault;
+import io.quorate.spi.testing.FaultKind;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -26,7 +26,7 @@ abstract class ConfigFaultContract extends ConfigFileContract {
 
     @Test
     void changesArriveAfterTheDeathOfTheLeader() {
-        fixture().require(Fault.KILL_LEADER);
+        fixture().require(FaultKind.KILL_LEADER);
         Quorate a = open("a");
         ConfigPublisher publisher = open("b").configPublisher(NAME);
         publish(a, limits(1, 5));
@@ -43,7 +43,7 @@ abstract class ConfigFaultContract extends ConfigFileContract {
 
     @Test
     void statusIsPublishedAgainAfterTheSessionExpired() {
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         Quorate a = open("a");
         ConfigPublisher publisher = open("b").configPublisher(NAME);
         publish(a, limits(1, 5));
@@ -61,7 +61,7 @@ abstract class ConfigFaultContract extends ConfigFileContract {
 
     @Test
     void changeMadeWhileTheWatcherIsCutOffArrives() {
-        fixture().require(Fault.CUT);
+        fixture().require(FaultKind.CUT);
         Quorate a = open("a");
         Quorate b = open("b");
         publish(b, ConfigUpdate.create().set("min", "1").set("max", "5").set("timeout", "1s"));
@@ -82,7 +82,7 @@ abstract class ConfigFaultContract extends ConfigFileContract {
 
     @Test
     void watcherContinuesWithTheNextSession() {
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         Quorate a = open("a");
         Quorate b = open("b");
         publish(b, limits(1, 5));

@@ -7,7 +7,7 @@ import io.quorate.config.ConfigSnapshot;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
 import io.quorate.config.DefaultValue;
-import io.quorate.spi.testing.Fault;
+import io.quorate.spi.testing.FaultKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +30,7 @@ abstract class ConfigFileContract extends ConfigPublisherContract {
 
     @Test
     void startWithoutTheBackendUsesTheLastGoodFileAndSaysSo() throws IOException {
-        fixture().require(Fault.STOP_SERVICE);
+        fixture().require(FaultKind.STOP_SERVICE);
         Path file = directory.resolve("orders.last-good");
         Quorate writer = open("writer");
         publish(writer, limits(1, 5));
@@ -62,7 +62,7 @@ abstract class ConfigFileContract extends ConfigPublisherContract {
 
     @Test
     void lastGoodFileThatIsTornOrAlteredIsRefusedWithItsReason() throws IOException {
-        fixture().require(Fault.STOP_SERVICE);
+        fixture().require(FaultKind.STOP_SERVICE);
         Path file = directory.resolve("orders.last-good");
         Quorate writer = open("writer");
         publish(writer, limits(1, 5));
@@ -89,7 +89,7 @@ abstract class ConfigFileContract extends ConfigPublisherContract {
 
     @Test
     void lastGoodFileKeepsWhatIsGoodWhenABadOneIsPublished() {
-        fixture().require(Fault.STOP_SERVICE);
+        fixture().require(FaultKind.STOP_SERVICE);
         Path file = directory.resolve("orders.last-good");
         Quorate writer = open("writer");
         publish(writer, limits(1, 5));
@@ -171,7 +171,7 @@ abstract class ConfigFileContract extends ConfigPublisherContract {
 
     @Test
     void overrideFileAloneIsEnoughWithoutTheBackend() throws IOException {
-        fixture().require(Fault.STOP_SERVICE);
+        fixture().require(FaultKind.STOP_SERVICE);
         Path file = directory.resolve("override.properties");
         Files.writeString(file, "min=3\nmax=4\n");
         fixture().stopService();

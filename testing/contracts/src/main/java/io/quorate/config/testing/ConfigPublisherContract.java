@@ -12,7 +12,7 @@ import io.quorate.config.ConfigEntries;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.InvalidConfigException;
-import io.quorate.spi.testing.Fault;
+import io.quorate.spi.testing.FaultKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -185,7 +185,7 @@ abstract class ConfigPublisherContract extends OneConfigWorld {
 
     @Test
     void publishWhoseReplyWasLostHappensOnce() {
-        fixture().require(Fault.LOSE_REPLY);
+        fixture().require(FaultKind.LOSE_REPLY);
         Quorate a = open("a");
         ConfigPublisher publisher = a.configPublisher(NAME);
         publish(a, limits(1, 5));

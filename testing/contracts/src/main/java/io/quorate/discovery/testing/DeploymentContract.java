@@ -16,7 +16,7 @@ import io.quorate.recipe.RecipeState;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
-import io.quorate.spi.testing.Fault;
+import io.quorate.spi.testing.FaultKind;
 import io.quorate.spi.testing.VirtualTime;
 import io.quorate.testing.AlteredBackend;
 import java.io.ByteArrayOutputStream;
@@ -67,7 +67,7 @@ abstract class DeploymentContract extends BalancerContract {
 
     @Test
     void callerThatMissedTheDrainKeepsNoInstance() {
-        fixture().require(Fault.CUT);
+        fixture().require(FaultKind.CUT);
         Quorate caller = open("caller");
         ServiceBalancer payments = caller.watchService(NAME);
         Quorate leaving = open("a");
@@ -110,7 +110,7 @@ abstract class DeploymentContract extends BalancerContract {
     @Tag("virtual-time")
     @Test
     void closeBeforeTheFileDoesNotEndTheLastResort() {
-        fixture().require(Fault.STOP_SERVICE);
+        fixture().require(FaultKind.STOP_SERVICE);
         VirtualTime unused = virtualTime();
         Path file = directory.resolve("payments.last-good");
         ServiceBalancer.Builder withFile = ServiceBalancer.builder(NAME).lastGoodFile(file);
@@ -165,7 +165,7 @@ abstract class DeploymentContract extends BalancerContract {
     @Tag("virtual-time")
     @Test
     void closeEndsInTimeIfTheBackendHangs() {
-        fixture().require(Fault.HANG);
+        fixture().require(FaultKind.HANG);
         VirtualTime time = virtualTime();
         Quorate client = open("a", Duration.ofSeconds(30));
         ServiceBalancer payments = open("caller").watchService(NAME);
@@ -276,7 +276,7 @@ abstract class DeploymentContract extends BalancerContract {
     @Tag("virtual-time")
     @Test
     void vanishedInstanceStaysWhileTheBackendIsDown() {
-        fixture().require(Fault.STOP_SERVICE);
+        fixture().require(FaultKind.STOP_SERVICE);
         VirtualTime time = virtualTime();
         ServiceBalancer payments = open("caller").watchService(NAME);
         Session cutOff = crashable(1);
@@ -371,7 +371,7 @@ abstract class DeploymentContract extends BalancerContract {
     @Tag("virtual-time")
     @Test
     void lastGoodFileOfAnotherReleaseIsUsed() throws IOException, NoSuchAlgorithmException {
-        fixture().require(Fault.STOP_SERVICE);
+        fixture().require(FaultKind.STOP_SERVICE);
         VirtualTime unused = virtualTime();
         String note = entry(1).substring("crashing\n".length());
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();

@@ -17,7 +17,7 @@ import io.quorate.discovery.ServiceSnapshot.Instance;
 import io.quorate.recipe.RecipeState;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
-import io.quorate.spi.testing.Fault;
+import io.quorate.spi.testing.FaultKind;
 import io.quorate.spi.testing.VirtualTime;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -183,7 +183,7 @@ public abstract class DiscoveryContract extends DeploymentContract {
 
     @Test
     void backendOutageKeepsServiceList() {
-        fixture().require(Fault.STOP_SERVICE);
+        fixture().require(FaultKind.STOP_SERVICE);
         Quorate client = open("a");
         ServiceBalancer payments = client.watchService(NAME);
         registration(1, BRIEF).start(client);
@@ -204,7 +204,7 @@ public abstract class DiscoveryContract extends DeploymentContract {
 
     @Test
     void startWithoutBackendUsesLastGoodFile() {
-        fixture().require(Fault.STOP_SERVICE);
+        fixture().require(FaultKind.STOP_SERVICE);
         Path file = directory.resolve("payments.last-good");
         ServiceBalancer.Builder withFile =
                 ServiceBalancer.builder(NAME).lastGoodFile(file).fallbackDelay(Duration.ofMillis(10));
@@ -342,7 +342,7 @@ public abstract class DiscoveryContract extends DeploymentContract {
 
     @Test
     void connectionLossKeepsRegistration() {
-        fixture().require(Fault.CUT);
+        fixture().require(FaultKind.CUT);
         ServiceBalancer payments = open("caller").watchService(NAME);
         Quorate client = open("a");
         registration(1, BRIEF).start(client);
@@ -363,7 +363,7 @@ public abstract class DiscoveryContract extends DeploymentContract {
 
     @Test
     void instanceRegistersAgainAfterExpiryAndDeletion() {
-        fixture().require(Fault.EXPIRE, Fault.DELETE_RAW);
+        fixture().require(FaultKind.EXPIRE, FaultKind.DELETE_RAW);
         ServiceBalancer payments = open("caller").watchService(NAME);
         Quorate client = open("a");
         registration(1, BRIEF).start(client);

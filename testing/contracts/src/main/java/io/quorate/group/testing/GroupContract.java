@@ -19,7 +19,7 @@ import io.quorate.group.Membership;
 import io.quorate.recipe.RecipeState;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
-import io.quorate.spi.testing.Fault;
+import io.quorate.spi.testing.FaultKind;
 import io.quorate.testing.RecipeContract;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -106,7 +106,7 @@ public abstract class GroupContract extends RecipeContract {
 
     @Test
     void whenWrittenFailsIfTheMembershipClosesFirst() {
-        fixture().require(Fault.STOP_SERVICE);
+        fixture().require(FaultKind.STOP_SERVICE);
         fixture().stopService();
         Membership member = Membership.builder(NAME).start(openLazily("a"));
         CompletableFuture<Void> written = member.whenWritten();
@@ -209,7 +209,7 @@ public abstract class GroupContract extends RecipeContract {
 
     @Test
     void updatedDataSurvivesSessionExpiry() {
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         Watcher<GroupSnapshot> group = watch("watcher");
         Quorate client = open("a");
         Membership member = client.joinGroup(NAME, Bytes.utf8("old"));
@@ -244,7 +244,7 @@ public abstract class GroupContract extends RecipeContract {
 
     @Test
     void connectionLossKeepsMembership() {
-        fixture().require(Fault.CUT);
+        fixture().require(FaultKind.CUT);
         Watcher<GroupSnapshot> group = watch("watcher");
         Quorate client = open("a");
         client.joinGroup(NAME, Bytes.EMPTY);
@@ -269,7 +269,7 @@ public abstract class GroupContract extends RecipeContract {
 
     @Test
     void memberRejoinsBeforeOldSessionExpires() {
-        fixture().require(Fault.HANG);
+        fixture().require(FaultKind.HANG);
         Watcher<GroupSnapshot> group = watch("watcher");
         Quorate dead = open("a", fixture().sessionTimeout().multipliedBy(3));
         Membership old = dead.joinGroup(NAME, Bytes.utf8("old"));
@@ -289,7 +289,7 @@ public abstract class GroupContract extends RecipeContract {
 
     @Test
     void allMembershipsOfASessionEndInOneChange() {
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         Watcher<GroupSnapshot> group = watch("watcher");
         joined("other", group);
         Quorate client = open("a");
@@ -319,7 +319,7 @@ public abstract class GroupContract extends RecipeContract {
 
     @Test
     void memberWhoseEntryAnOperatorDeletedJoinsAgain() {
-        fixture().require(Fault.DELETE_RAW);
+        fixture().require(FaultKind.DELETE_RAW);
         Watcher<GroupSnapshot> group = watch("watcher");
         joined("a", group);
         joined("b", group);
@@ -340,7 +340,7 @@ public abstract class GroupContract extends RecipeContract {
 
     @Test
     void joinWhoseReplyWasLostMakesOneMember() {
-        fixture().require(Fault.LOSE_REPLY);
+        fixture().require(FaultKind.LOSE_REPLY);
         Watcher<GroupSnapshot> group = watch("watcher");
         Quorate client = open("a");
         fixture().loseNextReply(session(client));
@@ -354,7 +354,7 @@ public abstract class GroupContract extends RecipeContract {
 
     @Test
     void groupSurvivesTheDeathOfTheServicesLeader() {
-        fixture().require(Fault.KILL_LEADER);
+        fixture().require(FaultKind.KILL_LEADER);
         Watcher<GroupSnapshot> group = watch("watcher");
         Membership a = joined("a", group);
 
@@ -369,7 +369,7 @@ public abstract class GroupContract extends RecipeContract {
 
     @Test
     void lastStateRemainsWhileTheServiceIsDown() {
-        fixture().require(Fault.STOP_SERVICE);
+        fixture().require(FaultKind.STOP_SERVICE);
         Watcher<GroupSnapshot> group = watch("watcher");
         joined("a", group);
         eventually(group::isConnected, "the watcher is up to date");
@@ -387,7 +387,7 @@ public abstract class GroupContract extends RecipeContract {
 
     @Test
     void watcherFollowsItsClientToTheNextSession() {
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         Quorate client = open("watcher");
         Watcher<GroupSnapshot> group = recorded(client.watchGroup(NAME));
         joined("a", group);
@@ -509,7 +509,7 @@ public abstract class GroupContract extends RecipeContract {
 
     @Test
     void stateIsUnknownUntilTheServiceHasAnswered() {
-        fixture().require(Fault.STOP_SERVICE);
+        fixture().require(FaultKind.STOP_SERVICE);
         fixture().stopService();
         Quorate client = openLazily("watcher");
         Watcher<GroupSnapshot> group = client.watchGroup(NAME);

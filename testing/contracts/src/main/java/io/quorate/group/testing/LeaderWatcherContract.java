@@ -8,7 +8,7 @@ import io.quorate.Watcher;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.leader.Leadership;
 import io.quorate.lease.Contender;
-import io.quorate.spi.testing.Fault;
+import io.quorate.spi.testing.FaultKind;
 import io.quorate.testing.RecipeContract;
 import java.util.List;
 import java.util.Optional;
@@ -53,7 +53,7 @@ public abstract class LeaderWatcherContract extends RecipeContract {
 
     @Test
     void watcherSeesTheSuccessorOfALeaderWhoseSessionExpired() {
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         Quorate client = open("a");
         LeaderLatch a = client.leaderLatch(NAME);
         a.start();
@@ -73,7 +73,7 @@ public abstract class LeaderWatcherContract extends RecipeContract {
 
     @Test
     void watcherFollowsTheLeaderThroughTheDeathOfTheServicesLeader() {
-        fixture().require(Fault.KILL_LEADER);
+        fixture().require(FaultKind.KILL_LEADER);
         LeaderLatch a = started("a");
         await(a.awaitAsync());
         LeaderLatch b = started("b");

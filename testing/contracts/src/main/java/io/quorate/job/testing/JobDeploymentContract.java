@@ -7,7 +7,7 @@ import io.quorate.job.JobSnapshot.Outcome;
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
 import io.quorate.job.ScheduledJob.MissedRuns;
-import io.quorate.spi.testing.Fault;
+import io.quorate.spi.testing.FaultKind;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -183,7 +183,7 @@ public abstract class JobDeploymentContract extends JobContract {
 
     @Test
     void restartUnderTheSameNameRunsTheDueTimeOnce() {
-        fixture().require(Fault.EXPIRE, Fault.HANG);
+        fixture().require(FaultKind.EXPIRE, FaultKind.HANG);
         Quorate killed = open("a", Duration.ofSeconds(30));
         start(killed, EACH_HOUR, log.brief("killed"), options -> options.clock(new ManualClock(NOON)));
         eventuallyIdle();

@@ -17,7 +17,7 @@ import io.quorate.leader.testing.Closings;
 import io.quorate.recipe.RecipeState;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
-import io.quorate.spi.testing.Fault;
+import io.quorate.spi.testing.FaultKind;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -163,7 +163,7 @@ public abstract class ScheduledJobContract extends JobContract {
 
     @Test
     void briefDisconnectDoesNotInterruptRun() {
-        fixture().require(Fault.CUT);
+        fixture().require(FaultKind.CUT);
         Quorate client = open("a");
         start(client, EACH_MINUTE, log.lasting("a"), options -> options);
         advanceToRun(minute(1));
@@ -183,7 +183,7 @@ public abstract class ScheduledJobContract extends JobContract {
 
     @Test
     void runContinuesThroughTheDeathOfTheServicesLeader() {
-        fixture().require(Fault.KILL_LEADER);
+        fixture().require(FaultKind.KILL_LEADER);
         // On a busy machine, an election may take longer than the usual timeout. The run would then have to stop.
         ScheduledJob job = start(open("a", Duration.ofSeconds(40)), EACH_MINUTE, log.lasting("a"), options -> options);
         advanceToRun(minute(1));
@@ -200,7 +200,7 @@ public abstract class ScheduledJobContract extends JobContract {
 
     @Test
     void jobMovesAfterCrash() {
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         Quorate first = open("a");
         start(first, EACH_MINUTE, log.lasting("a"), options -> options);
         eventuallyIdle();
@@ -222,7 +222,7 @@ public abstract class ScheduledJobContract extends JobContract {
 
     @Test
     void lostRunIsRepeatedIfThatIsWanted() {
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         Quorate first = open("a");
         start(first, EACH_MINUTE, log.lasting("a"), options -> options.repeatLostRuns(true));
         eventuallyIdle();
@@ -242,7 +242,7 @@ public abstract class ScheduledJobContract extends JobContract {
 
     @Test
     void disconnectedRunStopsBeforeNextStarts() {
-        fixture().require(Fault.HANG);
+        fixture().require(FaultKind.HANG);
         Quorate first = open("a");
         start(first, EACH_MINUTE, log.lasting("a"), options -> options);
         eventuallyIdle();
@@ -279,7 +279,7 @@ public abstract class ScheduledJobContract extends JobContract {
     @ParameterizedTest
     @EnumSource
     void crashDoesNotBlockNextRun(Step step) {
-        fixture().require(Fault.EXPIRE, Fault.LOSE_REPLY);
+        fixture().require(FaultKind.EXPIRE, FaultKind.LOSE_REPLY);
         Quorate first = open("a");
         start(first, EACH_MINUTE, log.lasting("a"), options -> options);
         eventuallyIdle();
@@ -330,7 +330,7 @@ public abstract class ScheduledJobContract extends JobContract {
 
     @Test
     void runWhoseTicketAnOperatorDeletedStops() {
-        fixture().require(Fault.DELETE_RAW);
+        fixture().require(FaultKind.DELETE_RAW);
         start("a", EACH_MINUTE, log.obedient("a"));
         advanceToRun(minute(1));
 
@@ -398,7 +398,7 @@ public abstract class ScheduledJobContract extends JobContract {
     /** No task runs, so there is nothing to wait for but an answer that may never come. */
     @Test
     void closeDoesNotWaitLongForAnUnansweredClaim() {
-        fixture().require(Fault.STOP_SERVICE);
+        fixture().require(FaultKind.STOP_SERVICE);
         AtomicReference<Instant> lastReading = new AtomicReference<>();
         // A long session: the leadership is still held when the next due time is claimed.
         ScheduledJob job = ScheduledJob.builder(NAME, EACH_MINUTE)
@@ -585,7 +585,7 @@ public abstract class ScheduledJobContract extends JobContract {
 
     @Test
     void deletedEntryIsCreatedAgainAndNoDueTimeRunsTwice() {
-        fixture().require(Fault.DELETE_RAW);
+        fixture().require(FaultKind.DELETE_RAW);
         ManualClock behind = new ManualClock(NOON);
         start("a", EACH_MINUTE, log.brief("a"));
         start("b", EACH_MINUTE, log.brief("b"), behind);

@@ -15,7 +15,7 @@ import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.recipe.RecipeState;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
-import io.quorate.spi.testing.Fault;
+import io.quorate.spi.testing.FaultKind;
 import io.quorate.spi.testing.OneThread;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -224,7 +224,7 @@ public abstract class LeaderElectionContract extends LeadershipContract {
 
     @Test
     void taskIsAskedToStopWhileItsTermIsStillProven() {
-        fixture().require(Fault.HANG);
+        fixture().require(FaultKind.HANG);
         Quorate client = open("a");
         ManualTask task = new ManualTask(log, true);
         LeaderElection election = LeaderElection.builder(NAME)
@@ -249,7 +249,7 @@ public abstract class LeaderElectionContract extends LeadershipContract {
 
     @Test
     void nextTermBeginsOnlyAfterTheTaskOfTheOneBeforeHasEnded() {
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         Quorate client = open("a");
         ManualTask task = new ManualTask(log, false);
         LeaderElection election = LeaderElection.builder(NAME).asyncTask(task).build(client);
@@ -289,7 +289,7 @@ public abstract class LeaderElectionContract extends LeadershipContract {
 
     @Test
     void electionThatLostItsConnectionFailsFastAndLeadsAgain() {
-        fixture().require(Fault.CUT);
+        fixture().require(FaultKind.CUT);
         Quorate client = open("a");
         ManualTask task = new ManualTask(log, true);
         LeaderElection election = LeaderElection.builder(NAME)
@@ -313,7 +313,7 @@ public abstract class LeaderElectionContract extends LeadershipContract {
 
     @Test
     void electionContinuesAfterTheServicesLeaderDied() {
-        fixture().require(Fault.KILL_LEADER);
+        fixture().require(FaultKind.KILL_LEADER);
         ManualTask first = new ManualTask(log, true);
         LeaderElection a = started("a", first);
         eventually(() -> first.runs().size() == 1, "the task runs");
@@ -332,7 +332,7 @@ public abstract class LeaderElectionContract extends LeadershipContract {
 
     @Test
     void leaderStopsItsTaskAfterItsEntryWasDeleted() {
-        fixture().require(Fault.DELETE_RAW);
+        fixture().require(FaultKind.DELETE_RAW);
         ManualTask task = new ManualTask(log, true);
         LeaderElection election = started("a", task);
         eventually(() -> task.runs().size() == 1, "the task runs");
@@ -360,7 +360,7 @@ public abstract class LeaderElectionContract extends LeadershipContract {
 
     @Test
     void electionUntilAFailureEndsWithTheFirstOne() {
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         Quorate client = open("a");
         ManualTask task = new ManualTask(log, true);
         LeaderElection election = LeaderElection.builder(NAME)
@@ -473,7 +473,7 @@ public abstract class LeaderElectionContract extends LeadershipContract {
     @Test
     void threadOfATaskThatIgnoredItsInterruptIsCleanForTheNextOne() {
         assumeRealTime();
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         Quorate client = open("a");
         CountDownLatch never = new CountDownLatch(1);
         LeaderElection election = client.leaderElection(NAME, leadership -> {

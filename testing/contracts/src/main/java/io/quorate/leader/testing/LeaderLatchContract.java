@@ -23,7 +23,7 @@ import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
-import io.quorate.spi.testing.Fault;
+import io.quorate.spi.testing.FaultKind;
 import io.quorate.spi.testing.OneThread;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -274,7 +274,7 @@ public abstract class LeaderLatchContract extends LeadershipContract {
 
     @Test
     void stateHasChangedBeforeACallbackRuns() {
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         Quorate client = open("a");
         LeaderLatch latch = client.leaderLatch(NAME);
         List<String> seen = new CopyOnWriteArrayList<>();
@@ -294,7 +294,7 @@ public abstract class LeaderLatchContract extends LeadershipContract {
 
     @Test
     void latchQueuesUpAgainUnderANewSessionAfterItsOldOneExpired() {
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         Quorate client = open("a");
         LeaderLatch latch = client.leaderLatch(NAME);
         TermRecorder recorder = record(latch);
@@ -318,7 +318,7 @@ public abstract class LeaderLatchContract extends LeadershipContract {
 
     @Test
     void expiredLeaderIsLostBeforeTheNextOneLeads() {
-        fixture().require(Fault.CUT, Fault.EXPIRE);
+        fixture().require(FaultKind.CUT, FaultKind.EXPIRE);
         Quorate clientOfA = open("a");
         LeaderLatch a = latch(clientOfA, SuspensionPolicy.UNTIL_DEADLINE);
         a.start();
@@ -341,7 +341,7 @@ public abstract class LeaderLatchContract extends LeadershipContract {
 
     @Test
     void leadershipWithTimeLeftSurvivesAReconnection() {
-        fixture().require(Fault.CUT);
+        fixture().require(FaultKind.CUT);
         Quorate client = open("a");
         LeaderLatch latch = latch(client, SuspensionPolicy.UNTIL_DEADLINE);
         TermRecorder recorder = record(latch);
@@ -364,7 +364,7 @@ public abstract class LeaderLatchContract extends LeadershipContract {
 
     @Test
     void latchThatFailsFastLosesWithTheConnectionAndComesBackWithIt() {
-        fixture().require(Fault.CUT);
+        fixture().require(FaultKind.CUT);
         Quorate client = open("a");
         LeaderLatch latch = latch(client, SuspensionPolicy.FAIL_FAST);
         TermRecorder recorder = record(latch);
@@ -384,7 +384,7 @@ public abstract class LeaderLatchContract extends LeadershipContract {
 
     @Test
     void leaderRejoinsBehindTheNextAfterItsEntryWasDeleted() {
-        fixture().require(Fault.DELETE_RAW);
+        fixture().require(FaultKind.DELETE_RAW);
         LeaderLatch a = started("a");
         Leadership first = leads(a);
         TermRecorder recorder = record(a);
@@ -405,7 +405,7 @@ public abstract class LeaderLatchContract extends LeadershipContract {
 
     @Test
     void candidatesRejoinAQueueThatAnOperatorDeleted() {
-        fixture().require(Fault.DELETE_RAW);
+        fixture().require(FaultKind.DELETE_RAW);
         LeaderLatch a = started("a");
         Leadership first = leads(a);
         LeaderLatch b = started("b");
@@ -432,7 +432,7 @@ public abstract class LeaderLatchContract extends LeadershipContract {
 
     @Test
     void waitingCandidateRejoinsAfterItsEntryWasDeleted() {
-        fixture().require(Fault.DELETE_RAW);
+        fixture().require(FaultKind.DELETE_RAW);
         LeaderLatch a = started("a");
         Key ofA = leads(a).guard().key();
         LeaderLatch b = started("b");
@@ -455,7 +455,7 @@ public abstract class LeaderLatchContract extends LeadershipContract {
 
     @Test
     void startWhoseReplyWasLostTakesOnePlace() {
-        fixture().require(Fault.LOSE_REPLY);
+        fixture().require(FaultKind.LOSE_REPLY);
         Quorate client = open("a");
         fixture().loseNextReply(session(client));
         LeaderLatch latch = client.leaderLatch(NAME);
@@ -468,7 +468,7 @@ public abstract class LeaderLatchContract extends LeadershipContract {
 
     @Test
     void latchLeadsAgainOnceAServiceThatWasDownIsBack() {
-        fixture().require(Fault.STOP_SERVICE);
+        fixture().require(FaultKind.STOP_SERVICE);
         Quorate client = open("a");
         LeaderLatch latch = client.leaderLatch(NAME);
         latch.start();
@@ -487,7 +487,7 @@ public abstract class LeaderLatchContract extends LeadershipContract {
 
     @Test
     void latchContinuesAfterTheServicesLeaderDied() {
-        fixture().require(Fault.KILL_LEADER);
+        fixture().require(FaultKind.KILL_LEADER);
         LeaderLatch a = started("a");
         leads(a);
         LeaderLatch b = started("b");

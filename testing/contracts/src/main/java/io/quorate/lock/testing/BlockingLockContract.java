@@ -9,7 +9,7 @@ import io.quorate.TimeoutExceededException;
 import io.quorate.lease.Contender;
 import io.quorate.lease.LockLease;
 import io.quorate.lock.DistributedReadWriteLock.WriteLease;
-import io.quorate.spi.testing.Fault;
+import io.quorate.spi.testing.FaultKind;
 import io.quorate.spi.testing.OneThread;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -199,7 +199,7 @@ abstract class BlockingLockContract extends JavaLockContract {
     @Test
     void clientMayBeClosedInACallback() {
         assumeRealTime();
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         Quorate a = open("a");
         CountDownLatch closed = new CountDownLatch(1);
         acquire(a).onLost(cause -> {

@@ -7,7 +7,7 @@ import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
-import io.quorate.spi.testing.Fault;
+import io.quorate.spi.testing.FaultKind;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -217,7 +217,7 @@ abstract class JavaLockContract extends OneLockWorld {
     @Test
     void javaLockIsNotFreeWhileTheBackendIsSilent() throws Exception {
         assumeRealTime();
-        fixture().require(Fault.HANG);
+        fixture().require(FaultKind.HANG);
         Quorate a = open("a", options -> options.operationTimeout(Duration.ofMillis(200)));
         Lock lock = a.lock(NAME).asJavaLock();
         Session session = session(a);
@@ -236,7 +236,7 @@ abstract class JavaLockContract extends OneLockWorld {
     @Test
     void javaLockReportsOnUnlockThatItWasLost() throws Exception {
         assumeRealTime();
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         Quorate a = open("a");
         Lock lock = a.lock(NAME).asJavaLock();
         lock.lock();

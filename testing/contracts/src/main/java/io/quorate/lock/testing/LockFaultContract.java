@@ -16,7 +16,7 @@ import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
-import io.quorate.spi.testing.Fault;
+import io.quorate.spi.testing.FaultKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -34,7 +34,7 @@ abstract class LockFaultContract extends BlockingLockContract {
 
     @Test
     void expiredHolderIsLostBeforeTheNextOneHoldsIt() {
-        fixture().require(Fault.CUT, Fault.EXPIRE);
+        fixture().require(FaultKind.CUT, FaultKind.EXPIRE);
         Quorate a = open("a");
         Quorate b = open("b");
         LockLease stale = acquire(a);
@@ -66,7 +66,7 @@ abstract class LockFaultContract extends BlockingLockContract {
 
     @Test
     void clientContinuesWithANewSessionAfterAnExpiry() {
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         Quorate a = open("a");
         LockLease lost = acquire(a);
         Session old = session(a);
@@ -83,7 +83,7 @@ abstract class LockFaultContract extends BlockingLockContract {
 
     @Test
     void waiterOfAnExpiredSessionQueuesUpOnTheNext() {
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         Quorate a = open("a");
         Quorate b = open("b");
         LockLease holder = acquire(a);
@@ -109,7 +109,7 @@ abstract class LockFaultContract extends BlockingLockContract {
      */
     @Test
     void waitersOfOneClientAreAllGrantedAfterTheirSessionExpired() {
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         Quorate a = open("a");
         Quorate b = open("b");
         LockLease holder = acquire(a);
@@ -143,7 +143,7 @@ abstract class LockFaultContract extends BlockingLockContract {
 
     @Test
     void failFastLeaseIsLostWithTheConnectionAndFreesTheLock() {
-        fixture().require(Fault.CUT);
+        fixture().require(FaultKind.CUT);
         Quorate a = open("a");
         LockLease lease = acquire(a, SuspensionPolicy.FAIL_FAST);
         AtomicReference<@Nullable LossCause> loss = new AtomicReference<>();
@@ -163,7 +163,7 @@ abstract class LockFaultContract extends BlockingLockContract {
 
     @Test
     void leaseUntilDeadlineSurvivesAShortLossOfTheConnection() {
-        fixture().require(Fault.CUT);
+        fixture().require(FaultKind.CUT);
         // Long enough for the pause that a client may make before it connects again.
         Quorate a = open("a", fixture().sessionTimeout().multipliedBy(3));
         LockLease lease = acquire(a, SuspensionPolicy.UNTIL_DEADLINE);
@@ -182,7 +182,7 @@ abstract class LockFaultContract extends BlockingLockContract {
 
     @Test
     void leaseIsLostWhenItsProofEndsAndItsEntryIsRemovedLater() {
-        fixture().require(Fault.CUT);
+        fixture().require(FaultKind.CUT);
         Quorate a = open("a");
         LockLease lease = acquire(a, SuspensionPolicy.UNTIL_DEADLINE);
         AtomicInteger losses = new AtomicInteger();
@@ -202,7 +202,7 @@ abstract class LockFaultContract extends BlockingLockContract {
 
     @Test
     void holderWhoseEntryAnOperatorDeletedLosesTheLock() {
-        fixture().require(Fault.DELETE_RAW);
+        fixture().require(FaultKind.DELETE_RAW);
         Quorate a = open("a");
         LockLease lease = acquire(a);
         AtomicReference<@Nullable LossCause> loss = new AtomicReference<>();
@@ -217,7 +217,7 @@ abstract class LockFaultContract extends BlockingLockContract {
 
     @Test
     void nextHolderKeepsTheLockThatAnOperatorTookFromTheOneBefore() {
-        fixture().require(Fault.DELETE_RAW);
+        fixture().require(FaultKind.DELETE_RAW);
         Quorate a = open("a");
         Quorate b = open("b");
         LockLease deleted = acquire(a);
@@ -235,7 +235,7 @@ abstract class LockFaultContract extends BlockingLockContract {
 
     @Test
     void waiterWhoseEntryWasDeletedQueuesUpAgain() {
-        fixture().require(Fault.DELETE_RAW);
+        fixture().require(FaultKind.DELETE_RAW);
         Quorate a = open("a");
         LockLease holder = acquire(a);
         CompletableFuture<LockLease> waiting = open("b").lock(NAME).acquireAsync();
@@ -256,7 +256,7 @@ abstract class LockFaultContract extends BlockingLockContract {
 
     @Test
     void acquisitionWhoseReplyWasLostIsGrantedOnce() {
-        fixture().require(Fault.LOSE_REPLY);
+        fixture().require(FaultKind.LOSE_REPLY);
         Quorate a = open("a");
         fixture().loseNextReply(session(a));
 
@@ -268,7 +268,7 @@ abstract class LockFaultContract extends BlockingLockContract {
 
     @Test
     void releaseWhoseReplyWasLostFreesTheLock() {
-        fixture().require(Fault.LOSE_REPLY);
+        fixture().require(FaultKind.LOSE_REPLY);
         Quorate a = open("a");
         LockLease lease = acquire(a);
         fixture().loseNextReply(session(a));
@@ -279,7 +279,7 @@ abstract class LockFaultContract extends BlockingLockContract {
 
     @Test
     void releaseWhileCutOffHappensOnceTheConnectionIsBack() {
-        fixture().require(Fault.CUT);
+        fixture().require(FaultKind.CUT);
         Quorate a = open("a");
         LockLease lease = acquire(a);
         CompletableFuture<LockLease> next = open("b").lock(NAME).acquireAsync();
@@ -297,7 +297,7 @@ abstract class LockFaultContract extends BlockingLockContract {
 
     @Test
     void lossIsReportedAtOnceButNotAfterARelease() {
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         Quorate a = open("a");
         List<String> events = new CopyOnWriteArrayList<>();
         LockLease released = acquire(a);
@@ -321,7 +321,7 @@ abstract class LockFaultContract extends BlockingLockContract {
 
     @Test
     void lockWorksThroughTheDeathOfTheLeader() {
-        fixture().require(Fault.KILL_LEADER);
+        fixture().require(FaultKind.KILL_LEADER);
         Quorate a = open("a");
         Quorate b = open("b");
         LockLease lease = acquire(a, SuspensionPolicy.UNTIL_DEADLINE);

@@ -16,7 +16,7 @@ import io.quorate.lease.Contender;
 import io.quorate.lease.Lease;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.LockLease;
-import io.quorate.spi.testing.Fault;
+import io.quorate.spi.testing.FaultKind;
 import io.quorate.spi.testing.VirtualTime;
 import io.quorate.testing.RecipeContract;
 import java.time.Duration;
@@ -168,7 +168,7 @@ public abstract class MultiLockContract extends RecipeContract {
 
     @Test
     void guardChecksEachOfThem() {
-        fixture().require(Fault.DELETE_RAW);
+        fixture().require(FaultKind.DELETE_RAW);
         Quorate a = open("a");
         LockLease lease = await(all(a));
         await(session(a)
@@ -188,7 +188,7 @@ public abstract class MultiLockContract extends RecipeContract {
 
     @Test
     void lossOfOneLockEndsTheLeaseAndReleasesTheOthers() {
-        fixture().require(Fault.DELETE_RAW);
+        fixture().require(FaultKind.DELETE_RAW);
         Quorate a = open("a");
         LockLease lease = await(all(a));
         List<LossCause> losses = new CopyOnWriteArrayList<>();
@@ -204,7 +204,7 @@ public abstract class MultiLockContract extends RecipeContract {
 
     @Test
     void waiterRejoinsAllQueuesIfOneTicketWasDeleted() {
-        fixture().require(Fault.DELETE_RAW);
+        fixture().require(FaultKind.DELETE_RAW);
         Quorate a = open("a");
         LockLease holder = await(a.lock(NAMES.get(2)).acquireAsync());
         CompletableFuture<LockLease> waiting = all(open("b"));
@@ -227,7 +227,7 @@ public abstract class MultiLockContract extends RecipeContract {
     @Tag("virtual-time")
     @Test
     void leaseIsHeldThoughALockWasLostDuringTheWait() {
-        fixture().require(Fault.DELETE_RAW);
+        fixture().require(FaultKind.DELETE_RAW);
         assumeThat(fixture().virtualTime())
                 .as("only virtual time can make sure that the client has noticed the loss before its grant")
                 .isPresent();
@@ -250,7 +250,7 @@ public abstract class MultiLockContract extends RecipeContract {
 
     @Test
     void expiredHolderIsLostBeforeTheNextOneHoldsThem() {
-        fixture().require(Fault.CUT, Fault.EXPIRE);
+        fixture().require(FaultKind.CUT, FaultKind.EXPIRE);
         Quorate a = open("a");
         Quorate b = open("b");
         LockLease stale = await(all(a));
@@ -266,7 +266,7 @@ public abstract class MultiLockContract extends RecipeContract {
 
     @Test
     void waitersOfAnExpiredSessionQueueUpOnTheNextOne() {
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         Quorate a = open("a");
         Quorate b = open("b");
         LockLease held = await(all(b));
@@ -290,7 +290,7 @@ public abstract class MultiLockContract extends RecipeContract {
 
     @Test
     void acquisitionWhoseReplyWasLostIsGrantedOnce() {
-        fixture().require(Fault.LOSE_REPLY);
+        fixture().require(FaultKind.LOSE_REPLY);
         Quorate a = open("a");
         fixture().loseNextReply(session(a));
 
@@ -304,7 +304,7 @@ public abstract class MultiLockContract extends RecipeContract {
 
     @Test
     void allOfThemAreHandedOnThroughTheDeathOfTheLeader() {
-        fixture().require(Fault.KILL_LEADER);
+        fixture().require(FaultKind.KILL_LEADER);
         Quorate a = open("a");
         LockLease holder = await(all(a));
         CompletableFuture<LockLease> waiting = all(open("b"));

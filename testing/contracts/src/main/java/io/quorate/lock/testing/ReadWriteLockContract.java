@@ -21,7 +21,7 @@ import io.quorate.lock.DistributedReadWriteLock;
 import io.quorate.lock.DistributedReadWriteLock.WriteLease;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
-import io.quorate.spi.testing.Fault;
+import io.quorate.spi.testing.FaultKind;
 import io.quorate.testing.RecipeContract;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -334,7 +334,7 @@ public abstract class ReadWriteLockContract extends RecipeContract {
 
     @Test
     void downgradeWhoseReplyWasLostIsADowngrade() {
-        fixture().require(Fault.LOSE_REPLY);
+        fixture().require(FaultKind.LOSE_REPLY);
         Quorate a = open("a");
         WriteLease writer = await(DistributedReadWriteLock.builder(NAME)
                 .suspensionPolicy(SuspensionPolicy.UNTIL_DEADLINE)
@@ -351,7 +351,7 @@ public abstract class ReadWriteLockContract extends RecipeContract {
 
     @Test
     void writerThatExpiredIsLostBeforeReadersAreLetIn() {
-        fixture().require(Fault.CUT, Fault.EXPIRE);
+        fixture().require(FaultKind.CUT, FaultKind.EXPIRE);
         Quorate a = open("a");
         Quorate b = open("b");
         WriteLease stale = await(write(a));
@@ -375,7 +375,7 @@ public abstract class ReadWriteLockContract extends RecipeContract {
 
     @Test
     void readersAndWritersOutliveTheLossOfTheConnectionWhileTheyWait() {
-        fixture().require(Fault.CUT);
+        fixture().require(FaultKind.CUT);
         Quorate a = open("a");
         Quorate b = open("b");
         WriteLease writer = await(write(a));
@@ -398,7 +398,7 @@ public abstract class ReadWriteLockContract extends RecipeContract {
 
     @Test
     void readersAndWritersAreGrantedThroughTheDeathOfTheLeader() {
-        fixture().require(Fault.KILL_LEADER);
+        fixture().require(FaultKind.KILL_LEADER);
         Quorate a = open("a");
         Quorate b = open("b");
         WriteLease writer = await(write(a));

@@ -17,7 +17,7 @@ import io.quorate.lock.DistributedLock;
 import io.quorate.lock.DistributedSemaphore;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
-import io.quorate.spi.testing.Fault;
+import io.quorate.spi.testing.FaultKind;
 import io.quorate.testing.RecipeContract;
 import java.time.Duration;
 import java.util.List;
@@ -204,7 +204,7 @@ public abstract class RevocationContract extends RecipeContract {
 
     @Test
     void requestReachesADisconnectedHolderLater() {
-        fixture().require(Fault.CUT);
+        fixture().require(FaultKind.CUT);
         Quorate a = open("a");
         LockLease lease = await(DistributedLock.builder(NAME)
                 .suspensionPolicy(SuspensionPolicy.UNTIL_DEADLINE)
@@ -225,7 +225,7 @@ public abstract class RevocationContract extends RecipeContract {
     @Test
     void requestWithoutAnAnswerMayHaveReachedTheHolders() {
         assumeRealTime();
-        fixture().require(Fault.HANG);
+        fixture().require(FaultKind.HANG);
         Quorate a = open("a", options -> options.operationTimeout(Duration.ofMillis(200)));
         Session session = session(a);
         fixture().hang(session);

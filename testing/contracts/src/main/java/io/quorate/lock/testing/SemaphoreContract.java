@@ -16,7 +16,7 @@ import io.quorate.lease.QueueView;
 import io.quorate.lock.DistributedSemaphore;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
-import io.quorate.spi.testing.Fault;
+import io.quorate.spi.testing.FaultKind;
 import io.quorate.spi.testing.OneThread;
 import io.quorate.testing.RecipeContract;
 import java.time.Duration;
@@ -236,7 +236,7 @@ public abstract class SemaphoreContract extends RecipeContract {
 
     @Test
     void permitsOfAnExpiredHolderComeBack() {
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         Quorate a = open("a");
         Quorate b = open("b");
         LockLease lost = await(take(a, 2, 2));
@@ -251,7 +251,7 @@ public abstract class SemaphoreContract extends RecipeContract {
 
     @Test
     void waiterContinuesAfterAReconnection() {
-        fixture().require(Fault.CUT);
+        fixture().require(FaultKind.CUT);
         Quorate a = open("a");
         Quorate b = open("b");
         LockLease holder = await(take(a, 1, 1));
@@ -268,7 +268,7 @@ public abstract class SemaphoreContract extends RecipeContract {
 
     @Test
     void permitsAreHandedOnThroughTheDeathOfTheLeader() {
-        fixture().require(Fault.KILL_LEADER);
+        fixture().require(FaultKind.KILL_LEADER);
         Quorate a = open("a");
         LockLease holder = await(take(a, 2, 2));
         CompletableFuture<LockLease> waiting = take(open("b"), 2, 1);
@@ -282,7 +282,7 @@ public abstract class SemaphoreContract extends RecipeContract {
 
     @Test
     void acquisitionWhoseReplyWasLostIsGrantedOnce() {
-        fixture().require(Fault.LOSE_REPLY);
+        fixture().require(FaultKind.LOSE_REPLY);
         Quorate a = open("a");
         await(await(take(a, 2, 1)).closeAsync());
         fixture().loseNextReply(session(a));

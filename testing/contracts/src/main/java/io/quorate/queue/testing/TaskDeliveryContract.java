@@ -13,7 +13,7 @@ import io.quorate.queue.TaskLease;
 import io.quorate.queue.TaskQueue;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
-import io.quorate.spi.testing.Fault;
+import io.quorate.spi.testing.FaultKind;
 import io.quorate.testing.RecipeContract;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,7 +52,7 @@ public abstract class TaskDeliveryContract extends RecipeContract {
 
     @Test
     void taskOfALostConsumerKeepsItsPlace() {
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         Quorate dying = open("a");
         Quorate next = open("b");
         IntStream.range(0, 12).forEach(i -> put(next, "" + i));
@@ -125,7 +125,7 @@ public abstract class TaskDeliveryContract extends RecipeContract {
     /** No other consumer has taken the task yet, so its entry is unchanged. */
     @Test
     void guardFailsOnceTheSessionHasEnded() {
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         Quorate a = open("a");
         put(a, "42");
         Commit late = writeUnder(take(a));

@@ -25,7 +25,7 @@ import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
-import io.quorate.spi.testing.Fault;
+import io.quorate.spi.testing.FaultKind;
 import io.quorate.testing.AlteredBackend;
 import io.quorate.testing.RecipeContract;
 import java.time.Duration;
@@ -300,7 +300,7 @@ public abstract class TaskQueueContract extends RecipeContract {
 
     @Test
     void taskIsRedeliveredAfterCrash() {
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         Quorate dying = open("a");
         TaskQueue b = open("b").taskQueue(NAME);
         put(b, "42");
@@ -330,7 +330,7 @@ public abstract class TaskQueueContract extends RecipeContract {
     @Test
     void disconnectedConsumerLosesItsTaskBeforeTheNextOneGetsIt() {
         Assumptions.assumeTrue(fixture().virtualTime().isPresent(), "needs virtual time");
-        fixture().require(Fault.HANG);
+        fixture().require(FaultKind.HANG);
         Quorate client = open("a");
         TaskQueue b = open("b").taskQueue(NAME);
         put(b, "42");
@@ -347,7 +347,7 @@ public abstract class TaskQueueContract extends RecipeContract {
 
     @Test
     void connectionLossKeepsTheTask() {
-        fixture().require(Fault.CUT);
+        fixture().require(FaultKind.CUT);
         Quorate client = open("a");
         TaskQueue queue = client.taskQueue(NAME);
         put(queue, "42");
@@ -438,7 +438,7 @@ public abstract class TaskQueueContract extends RecipeContract {
 
     @Test
     void putWhoseReplyWasLostAddsOneTask() {
-        fixture().require(Fault.LOSE_REPLY);
+        fixture().require(FaultKind.LOSE_REPLY);
         Quorate client = open("a");
         TaskQueue queue = client.taskQueue(NAME);
         put(queue, "1");
@@ -453,7 +453,7 @@ public abstract class TaskQueueContract extends RecipeContract {
 
     @Test
     void resultWhoseReplyWasLostIsStoredOnce() {
-        fixture().require(Fault.LOSE_REPLY);
+        fixture().require(FaultKind.LOSE_REPLY);
         Quorate client = open("a");
         TaskQueue queue = client.taskQueue(NAME);
         put(queue, "42");
@@ -468,7 +468,7 @@ public abstract class TaskQueueContract extends RecipeContract {
 
     @Test
     void queueSurvivesTheDeathOfTheServicesLeader() {
-        fixture().require(Fault.KILL_LEADER);
+        fixture().require(FaultKind.KILL_LEADER);
         TaskQueue a = open("a").taskQueue(NAME);
         TaskQueue b = open("b").taskQueue(NAME);
         CompletableFuture<TaskLease> next = a.takeAsync();
@@ -484,7 +484,7 @@ public abstract class TaskQueueContract extends RecipeContract {
 
     @Test
     void taskThatAnOperatorDeletedCannotBeFinished() {
-        fixture().require(Fault.DELETE_RAW);
+        fixture().require(FaultKind.DELETE_RAW);
         Quorate client = open("a");
         TaskQueue queue = TaskQueue.builder(NAME).capacity(1).build(client);
         put(queue, "42");
@@ -501,7 +501,7 @@ public abstract class TaskQueueContract extends RecipeContract {
 
     @Test
     void queueThatAnOperatorDeletedTakesNewTasks() {
-        fixture().require(Fault.DELETE_RAW);
+        fixture().require(FaultKind.DELETE_RAW);
         TaskQueue queue = open("a").taskQueue(NAME);
         put(queue, "old");
         TaskLease old = take(queue);
@@ -541,7 +541,7 @@ public abstract class TaskQueueContract extends RecipeContract {
     @Tag("real-time")
     @Test
     void listenerThatBlocksDelaysNoOtherTask() {
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         assumeRealTime();
         Quorate client = open("a");
         TaskQueue queue = client.taskQueue(NAME);

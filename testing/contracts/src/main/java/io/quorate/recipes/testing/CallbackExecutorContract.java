@@ -26,7 +26,7 @@ import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.LockLease;
 import io.quorate.queue.TaskQueue;
 import io.quorate.spi.SessionEvent;
-import io.quorate.spi.testing.Fault;
+import io.quorate.spi.testing.FaultKind;
 import io.quorate.spi.testing.UserFailure;
 import io.quorate.testing.RecipeContract;
 import java.time.Duration;
@@ -169,7 +169,7 @@ public abstract class CallbackExecutorContract extends RecipeContract {
 
     @Test
     void lossAndRevocationOfALeaseAreReported() {
-        fixture().require(Fault.DELETE_RAW);
+        fixture().require(FaultKind.DELETE_RAW);
         Quorate a = openErratic("a");
         Quorate b = open("b");
         for (int round = 0; round < ROUNDS; round++) {
@@ -191,7 +191,7 @@ public abstract class CallbackExecutorContract extends RecipeContract {
 
     @Test
     void latchTellsEachTerm() {
-        fixture().require(Fault.DELETE_RAW);
+        fixture().require(FaultKind.DELETE_RAW);
         LeaderLatch latch = openErratic("a").leaderLatch(NAME);
         recorder.follow(latch);
         latch.start();
@@ -205,7 +205,7 @@ public abstract class CallbackExecutorContract extends RecipeContract {
 
     @Test
     void electionRunsAndStopsABodyInEachTerm() {
-        fixture().require(Fault.DELETE_RAW);
+        fixture().require(FaultKind.DELETE_RAW);
         List<Leadership> runs = new CopyOnWriteArrayList<>();
         LeaderElection election = LeaderElection.builder(NAME)
                 .asyncTask(leadership -> {

@@ -8,7 +8,7 @@ import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.Watcher;
-import io.quorate.spi.testing.Fault;
+import io.quorate.spi.testing.FaultKind;
 import io.quorate.testing.RecipeContract;
 import java.util.List;
 import java.util.SortedMap;
@@ -55,7 +55,7 @@ public abstract class EntryWatcherContract extends RecipeContract {
 
     @Test
     void watcherSurvivesItsSession() {
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         Quorate writer = open("writer");
         commit(writer, Commit.builder().create(PRICE, Bytes.utf8("1")));
         Quorate client = open("watcher");

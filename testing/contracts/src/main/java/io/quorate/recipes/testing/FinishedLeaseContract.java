@@ -13,7 +13,7 @@ import io.quorate.lease.Acquirable;
 import io.quorate.lease.Lease;
 import io.quorate.lease.LockLease;
 import io.quorate.recipe.RecipeState;
-import io.quorate.spi.testing.Fault;
+import io.quorate.spi.testing.FaultKind;
 import io.quorate.testing.RecipeContract;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -67,7 +67,7 @@ public abstract class FinishedLeaseContract extends RecipeContract {
 
     @Test
     void leaseWhoseTicketWasDeletedIsLostEvenAfterItsRelease() {
-        fixture().require(Fault.DELETE_RAW);
+        fixture().require(FaultKind.DELETE_RAW);
         Quorate client = open("a");
         for (Function<Quorate, Acquirable<? extends LockLease>> recipe : RECIPES) {
             LockLease lease = await(recipe.apply(client).acquireAsync());
@@ -114,7 +114,7 @@ public abstract class FinishedLeaseContract extends RecipeContract {
 
     @Test
     void termWhoseTicketWasDeletedIsLost() {
-        fixture().require(Fault.DELETE_RAW);
+        fixture().require(FaultKind.DELETE_RAW);
         LeaderLatch latch = open("a").leaderLatch(NAME);
         latch.start();
         Leadership term = await(latch.awaitAsync());

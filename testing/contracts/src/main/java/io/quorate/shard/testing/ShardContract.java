@@ -21,7 +21,7 @@ import io.quorate.shard.ShardOwner;
 import io.quorate.shard.testing.ServiceLog.Service;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
-import io.quorate.spi.testing.Fault;
+import io.quorate.spi.testing.FaultKind;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -179,7 +179,7 @@ public abstract class ShardContract extends ShardScenario {
 
     @Test
     void shortConnectionLossMovesNothing() {
-        fixture().require(Fault.CUT);
+        fixture().require(FaultKind.CUT);
         Quorate client = open("a");
         started(client, "a", DEFAULTS);
         started("b");
@@ -201,7 +201,7 @@ public abstract class ShardContract extends ShardScenario {
 
     @Test
     void partitionedOwnerStopsBeforeNextStarts() {
-        fixture().require(Fault.HANG);
+        fixture().require(FaultKind.HANG);
         Quorate client = open("a");
         started(client, "a", DEFAULTS);
         started("b");
@@ -221,7 +221,7 @@ public abstract class ShardContract extends ShardScenario {
 
     @Test
     void returningOwnerGetsNewToken() {
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         Quorate client = open("a");
         started(client, "a", DEFAULTS);
         serves("a", SHARDS);
@@ -237,7 +237,7 @@ public abstract class ShardContract extends ShardScenario {
 
     @Test
     void expiredSessionClaimsNoShard() {
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         started("b");
         serves("b", SHARDS);
         Quorate client = open("a");
@@ -291,7 +291,7 @@ public abstract class ShardContract extends ShardScenario {
 
     @Test
     void ownersContinueThroughTheDeathOfTheServicesLeader() {
-        fixture().require(Fault.KILL_LEADER);
+        fixture().require(FaultKind.KILL_LEADER);
         startAll("a", "b", "c");
 
         fixture().killLeader();
@@ -302,7 +302,7 @@ public abstract class ShardContract extends ShardScenario {
 
     @Test
     void serviceThatWasDownIsServedAgain() {
-        fixture().require(Fault.STOP_SERVICE);
+        fixture().require(FaultKind.STOP_SERVICE);
         Watcher<ShardMap> map = open("caller").watchShards(NAME);
         started("a");
         serves("a", SHARDS);
@@ -320,7 +320,7 @@ public abstract class ShardContract extends ShardScenario {
 
     @Test
     void ownershipThatAnOperatorDeletedIsClaimedAgain() {
-        fixture().require(Fault.DELETE_RAW);
+        fixture().require(FaultKind.DELETE_RAW);
         startAll("a", "b");
         Service old = log.of(7).get(log.of(7).size() - 1);
 
@@ -335,7 +335,7 @@ public abstract class ShardContract extends ShardScenario {
 
     @Test
     void planThatAnOperatorDeletedIsRebuiltFromTheOwners() {
-        fixture().require(Fault.DELETE_RAW);
+        fixture().require(FaultKind.DELETE_RAW);
         startAll("a", "b", "c");
         Map<Integer, String> before = owners();
         int services = log.all().size();
@@ -352,7 +352,7 @@ public abstract class ShardContract extends ShardScenario {
 
     @Test
     void everythingThatAnOperatorDeletedComesBack() {
-        fixture().require(Fault.DELETE_RAW);
+        fixture().require(FaultKind.DELETE_RAW);
         startAll("a", "b");
         List<Service> old = List.copyOf(log.all());
 

@@ -13,7 +13,7 @@ import io.quorate.shard.ShardMap;
 import io.quorate.shard.ShardOwner;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
-import io.quorate.spi.testing.Fault;
+import io.quorate.spi.testing.FaultKind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -70,7 +70,7 @@ public abstract class ShardDeploymentContract extends ShardScenario {
     }
 
     private void restartQuickly(String name, UnaryOperator<ShardOwner.Builder> options, int times) {
-        fixture().require(Fault.HANG);
+        fixture().require(FaultKind.HANG);
         startThree(options);
         List<Integer> own = log.servedBy(name);
         int runs = log.all().size();

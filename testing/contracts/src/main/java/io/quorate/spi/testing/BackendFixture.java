@@ -150,11 +150,11 @@ public interface BackendFixture extends AutoCloseable {
     }
 
     /** Returns the faults that this fixture can cause. */
-    Set<Fault> faults();
+    Set<FaultKind> faults();
 
     /** Skips the running test, and says why, unless this fixture can cause all of these faults. */
-    default void require(Fault... needed) {
-        for (Fault fault : needed) {
+    default void require(FaultKind... needed) {
+        for (FaultKind fault : needed) {
             Assumptions.assumeTrue(
                     faults().contains(fault), () -> getClass().getSimpleName() + " cannot cause " + fault);
         }
@@ -162,7 +162,7 @@ public interface BackendFixture extends AutoCloseable {
 
     /** Breaks the session's connection, so that both sides notice, and prevents a new one until {@link #restore}. */
     default void cut(Session session) {
-        throw lacks(Fault.CUT);
+        throw lacks(FaultKind.CUT);
     }
 
     /**
@@ -170,17 +170,17 @@ public interface BackendFixture extends AutoCloseable {
      * {@link #restore}. Messages in flight may be lost or arrive late.
      */
     default void hang(Session session) {
-        throw lacks(Fault.HANG);
+        throw lacks(FaultKind.HANG);
     }
 
     /** Ends what {@link #cut} or {@link #hang} began; the client may need some time to find out. */
     default void restore(Session session) {
-        throw lacks(Fault.CUT);
+        throw lacks(FaultKind.CUT);
     }
 
     /** Lets the service expire the session, as if its timeout had passed; returns once that is decided. */
     default void expire(Session session) {
-        throw lacks(Fault.EXPIRE);
+        throw lacks(FaultKind.EXPIRE);
     }
 
     /**
@@ -188,27 +188,27 @@ public interface BackendFixture extends AutoCloseable {
      * before its reply. The client may reconnect at once.
      */
     default void loseNextReply(Session session) {
-        throw lacks(Fault.LOSE_REPLY);
+        throw lacks(FaultKind.LOSE_REPLY);
     }
 
     /** Breaks the connection before the session's next write reaches the service. The client may reconnect at once. */
     default void loseNextRequest(Session session) {
-        throw lacks(Fault.LOSE_REQUEST);
+        throw lacks(FaultKind.LOSE_REQUEST);
     }
 
     /** Kills the leader of the ensemble abruptly; the fixture may or may not restart it. */
     default void killLeader() {
-        throw lacks(Fault.KILL_LEADER);
+        throw lacks(FaultKind.KILL_LEADER);
     }
 
     /** Stops the whole service abruptly; what was acknowledged stays on its disks. */
     default void stopService() {
-        throw lacks(Fault.STOP_SERVICE);
+        throw lacks(FaultKind.STOP_SERVICE);
     }
 
     /** Starts the service that {@link #stopService} stopped. Sessions that have not outlived their timeout survive. */
     default void startService() {
-        throw lacks(Fault.STOP_SERVICE);
+        throw lacks(FaultKind.STOP_SERVICE);
     }
 
     /**
@@ -217,12 +217,12 @@ public interface BackendFixture extends AutoCloseable {
      * @return stops the service, puts the copy in place of what it keeps by then, and starts it again
      */
     default Runnable backUp() {
-        throw lacks(Fault.RESTORE_BACKUP);
+        throw lacks(FaultKind.RESTORE_BACKUP);
     }
 
     /** Stops the client of the session for a while, as a garbage collection does; other clients continue. */
     default void pause(Session session, Duration duration) {
-        throw lacks(Fault.PAUSE);
+        throw lacks(FaultKind.PAUSE);
     }
 
     /**
@@ -232,7 +232,7 @@ public interface BackendFixture extends AutoCloseable {
      * @param key relative to {@link #namespace()}
      */
     default void deleteRaw(Key key) {
-        throw lacks(Fault.DELETE_RAW);
+        throw lacks(FaultKind.DELETE_RAW);
     }
 
     /** Counts what the service keeps on behalf of clients of this fixture, on the service's side. */
@@ -245,7 +245,7 @@ public interface BackendFixture extends AutoCloseable {
     @Override
     void close();
 
-    private UnsupportedOperationException lacks(Fault fault) {
+    private UnsupportedOperationException lacks(FaultKind fault) {
         return new UnsupportedOperationException(getClass().getSimpleName() + " cannot cause " + fault
                 + "; a test asks require(" + fault + ") before it causes it");
     }

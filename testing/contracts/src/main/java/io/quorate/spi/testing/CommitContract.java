@@ -493,7 +493,7 @@ interface CommitContract extends ContractWorld {
     @Test
     @Guarantee({1, 8})
     default void ticketGuardFailsOnceItsOwnerHasExpired() {
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         Session holder = openElsewhere("holder");
         Session other = open("other");
         Ticket ticket = enqueue(holder);
@@ -542,7 +542,7 @@ interface CommitContract extends ContractWorld {
     @Test
     @Guarantee(1)
     default void acknowledgedCommitSurvivesARestartOfTheService() {
-        fixture().require(Fault.STOP_SERVICE);
+        fixture().require(FaultKind.STOP_SERVICE);
         Session session = open();
         long revision = create(session, A, "durable").revision();
         fixture().stopService();
@@ -556,7 +556,7 @@ interface CommitContract extends ContractWorld {
     @Test
     @Guarantee(1)
     default void acknowledgedCommitSurvivesTheLeader() {
-        fixture().require(Fault.KILL_LEADER);
+        fixture().require(FaultKind.KILL_LEADER);
         Session session = open();
         long revision = create(session, A, "durable").revision();
         fixture().killLeader();

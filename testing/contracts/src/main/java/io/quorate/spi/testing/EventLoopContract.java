@@ -110,7 +110,7 @@ interface EventLoopContract extends ContractWorld {
     @Test
     @Guarantee(10)
     default void eventLoopAcceptsTasksUntilTheEndOfItsSessionIsSeen() {
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         Session session = open();
         Ticket ticket = enqueue(session);
         CompletableFuture<Void> begun = new CompletableFuture<>();

@@ -37,7 +37,7 @@ interface HistoryContract extends ContractWorld {
     @Test
     @Guarantee({1, 2, 9})
     default void operationsOnSingleKeysAreLinearizableWhileConnectionsBreak() {
-        fixture().require(Fault.CUT, Fault.LOSE_REPLY, Fault.LOSE_REQUEST);
+        fixture().require(FaultKind.CUT, FaultKind.LOSE_REPLY, FaultKind.LOSE_REQUEST);
         List<Session> sessions = List.of(openElsewhere("one"), openElsewhere("two"), openElsewhere("three"));
         create(sessions.get(0), PARENT, "parent");
         Clients clients = new Clients(sessions, 6);

@@ -82,8 +82,8 @@ public final class ModelFixture implements BackendFixture {
     }
 
     @Override
-    public Set<Fault> faults() {
-        return EnumSet.allOf(Fault.class);
+    public Set<FaultKind> faults() {
+        return EnumSet.allOf(FaultKind.class);
     }
 
     @Override

@@ -34,7 +34,7 @@ interface OrderContract extends ContractWorld {
     @Test
     @Guarantee({3, 9})
     default void commitsInFlightApplyInIssueOrderAcrossAReconnection() {
-        fixture().require(Fault.CUT);
+        fixture().require(FaultKind.CUT);
         Session session = open();
         create(session, A, "start");
         List<CompletableFuture<CommitResult>> updates = issueUpdates(session);
@@ -48,7 +48,7 @@ interface OrderContract extends ContractWorld {
     @Test
     @Guarantee({3, 9})
     default void commitsInFlightApplyInIssueOrderWhenTheFirstRequestIsLost() {
-        fixture().require(Fault.LOSE_REQUEST);
+        fixture().require(FaultKind.LOSE_REQUEST);
         Session session = open();
         create(session, A, "start");
         fixture().loseNextRequest(session);

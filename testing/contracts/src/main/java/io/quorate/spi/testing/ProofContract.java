@@ -82,7 +82,7 @@ interface ProofContract extends ContractWorld {
     @Test
     @Guarantee(7)
     default void deadlineStandsStillWithoutAConnectionAndMovesAgainAfterwards() {
-        fixture().require(Fault.CUT);
+        fixture().require(FaultKind.CUT);
         Session session = openElsewhere("tester");
         fixture().cut(session);
         eventually(() -> session.state() == SessionState.SUSPENDED, "the session is suspended");
@@ -97,7 +97,7 @@ interface ProofContract extends ContractWorld {
     @Test
     @Guarantee(7)
     default void deadlineStandsStillWhileNothingIsHeard() {
-        fixture().require(Fault.HANG);
+        fixture().require(FaultKind.HANG);
         Session session = openElsewhere("tester");
         long hungAt = session.ticker().nanos();
         fixture().hang(session);
@@ -109,7 +109,7 @@ interface ProofContract extends ContractWorld {
     @Test
     @Guarantee({6, 7})
     default void serviceDoesNotExpireASessionBeforeItsDeadline() {
-        fixture().require(Fault.HANG);
+        fixture().require(FaultKind.HANG);
         Session owner = openElsewhere("owner");
         Session other = open("other");
         createOwned(owner, A, "mine");
@@ -127,7 +127,7 @@ interface ProofContract extends ContractWorld {
     @Test
     @Guarantee(7)
     default void pauseOfTheClientIsNotCountedAsProven() {
-        fixture().require(Fault.PAUSE);
+        fixture().require(FaultKind.PAUSE);
         VirtualTime time = fixture().virtualTime().orElse(null);
         Assumptions.assumeTrue(time != null, "it takes virtual time to pause between sending and receiving");
         Session session = open();
@@ -157,7 +157,7 @@ interface ProofContract extends ContractWorld {
     @Test
     @Guarantee(7)
     default void lateReplyProvesNoMoreThanAPromptOne() {
-        fixture().require(Fault.HANG);
+        fixture().require(FaultKind.HANG);
         Session session = openElsewhere("tester");
         AtomicInteger changes = new AtomicInteger();
         session.onState(state -> changes.incrementAndGet());

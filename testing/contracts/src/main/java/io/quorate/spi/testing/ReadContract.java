@@ -131,7 +131,7 @@ interface ReadContract extends ContractWorld {
     @Test
     @Guarantee(2)
     default void anyReadNeverGoesBackAcrossAReconnection() {
-        fixture().require(Fault.CUT);
+        fixture().require(FaultKind.CUT);
         Session writer = open("writer");
         Session reader = openElsewhere("reader");
         create(writer, A, "0");

@@ -106,7 +106,7 @@ interface SessionContract extends ContractWorld {
 
     @Test
     default void openFailsWhileTheServiceIsDown() {
-        fixture().require(Fault.STOP_SERVICE);
+        fixture().require(FaultKind.STOP_SERVICE);
         fixture().stopService();
         CompletableFuture<Session> opening = fixture().backend().open(fixture().options("tester"));
         BackendUnavailableException failure = failure(BackendUnavailableException.class, opening);
@@ -148,7 +148,7 @@ interface SessionContract extends ContractWorld {
     @Test
     @Guarantee(6)
     default void expiryRemovesAllThatTheSessionOwnsInOneCommit() {
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         Session owner = openElsewhere("owner");
         Session other = open("other");
         RecordedView view = ownSeveral(owner, other);
@@ -188,7 +188,7 @@ interface SessionContract extends ContractWorld {
     @Test
     @Guarantee(6)
     default void silentSessionExpires() {
-        fixture().require(Fault.HANG);
+        fixture().require(FaultKind.HANG);
         Session owner = openElsewhere("owner");
         Session other = open("other");
         createOwned(owner, A, "mine");
@@ -201,7 +201,7 @@ interface SessionContract extends ContractWorld {
     @Test
     @Guarantee(6)
     default void ownedEntrySurvivesAReconnection() {
-        fixture().require(Fault.CUT);
+        fixture().require(FaultKind.CUT);
         Session owner = openElsewhere("owner");
         createOwned(owner, A, "mine");
         fixture().cut(owner);
@@ -214,7 +214,7 @@ interface SessionContract extends ContractWorld {
     @Test
     @Guarantee(6)
     default void ownedEntrySurvivesARestartOfTheService() {
-        fixture().require(Fault.STOP_SERVICE);
+        fixture().require(FaultKind.STOP_SERVICE);
         Session owner = open("owner");
         createOwned(owner, A, "mine");
         fixture().stopService();
@@ -226,7 +226,7 @@ interface SessionContract extends ContractWorld {
     @Test
     @Guarantee(6)
     default void expiredSessionCreatesNothing() {
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         Session owner = openElsewhere("owner");
         Session other = open("other");
         fixture().expire(owner);
@@ -246,7 +246,7 @@ interface SessionContract extends ContractWorld {
     @Test
     @Guarantee(10)
     default void statesArriveInOrderAfterTheirPublication() {
-        fixture().require(Fault.CUT);
+        fixture().require(FaultKind.CUT);
         Session session = openElsewhere("tester");
         Queue<SessionState> told = new ConcurrentLinkedQueue<>();
         Queue<SessionState> published = new ConcurrentLinkedQueue<>();
@@ -266,7 +266,7 @@ interface SessionContract extends ContractWorld {
     @Test
     @Guarantee(10)
     default void expiryIsTheLastState() {
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         Session session = openElsewhere("tester");
         Queue<SessionState> told = new ConcurrentLinkedQueue<>();
         session.onState(told::add);
@@ -306,7 +306,7 @@ interface SessionContract extends ContractWorld {
     @Test
     @Guarantee(10)
     default void reconnectedSessionIsTheSame() {
-        fixture().require(Fault.CUT);
+        fixture().require(FaultKind.CUT);
         Session session = openElsewhere("tester");
         createOwned(session, A, "mine");
         fixture().cut(session);
@@ -322,7 +322,7 @@ interface SessionContract extends ContractWorld {
     @Test
     @Guarantee(10)
     default void expiredSessionRefusesEverythingAtOnce() {
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         Session session = openElsewhere("tester");
         Ticket ticket = enqueue(session);
         fixture().expire(session);
@@ -376,7 +376,7 @@ interface SessionContract extends ContractWorld {
     @Guarantee(10)
     default void endIsPublishedBeforeAnythingElseShowsIt() {
         // A caller that asks for another session when this one ends must not get the same one again.
-        fixture().require(Fault.CUT, Fault.EXPIRE);
+        fixture().require(FaultKind.CUT, FaultKind.EXPIRE);
         Session session = open();
         List<SessionState> told = new CopyOnWriteArrayList<>();
         session.watch(A, Watch.Scope.ENTRY, new WatchListener() {
@@ -473,7 +473,7 @@ interface SessionContract extends ContractWorld {
     @Test
     @Guarantee(11)
     default void closeWhileSuspendedEndsInBoundedTime() {
-        fixture().require(Fault.CUT);
+        fixture().require(FaultKind.CUT);
         Session session = openElsewhere("tester");
         Session other = open("other");
         createOwned(session, A, "mine");
@@ -519,7 +519,7 @@ interface SessionContract extends ContractWorld {
     @Test
     @Guarantee(2)
     default void serviceThatIsOlderThanWhatWasSeenIsNotBelieved() {
-        fixture().require(Fault.RESTORE_BACKUP);
+        fixture().require(FaultKind.RESTORE_BACKUP);
         Session session = openElsewhere("tester");
         create(session, A, "before");
         Runnable restore = fixture().backUp();
@@ -539,7 +539,7 @@ interface SessionContract extends ContractWorld {
     @Test
     @Guarantee(6)
     default void entriesOfASilentClientEndWithinTwoTimeouts() {
-        fixture().require(Fault.HANG);
+        fixture().require(FaultKind.HANG);
         Session silent = openElsewhere("silent");
         Session other = open("other");
         createOwned(silent, A, "mine");
@@ -552,7 +552,7 @@ interface SessionContract extends ContractWorld {
     @Test
     @Guarantee(6)
     default void entriesOfASilentClientEndAfterAnOutage() {
-        fixture().require(Fault.HANG, Fault.STOP_SERVICE);
+        fixture().require(FaultKind.HANG, FaultKind.STOP_SERVICE);
         Session silent = openElsewhere("silent");
         Session other = open("other");
         createOwned(silent, A, "mine");
@@ -585,7 +585,7 @@ interface SessionContract extends ContractWorld {
 
     @Test
     default void serviceThatIsDownIsDescribedAsSuch() {
-        fixture().require(Fault.STOP_SERVICE);
+        fixture().require(FaultKind.STOP_SERVICE);
         open();
         fixture().stopService();
         BackendView view = await(fixture().backend().describe());
@@ -598,7 +598,7 @@ interface SessionContract extends ContractWorld {
 
     @Test
     default void operationsWaitWhileTheSessionIsSuspended() {
-        fixture().require(Fault.CUT);
+        fixture().require(FaultKind.CUT);
         Session session = openElsewhere("tester");
         Session other = open("other");
         create(other, B, "b");
@@ -618,7 +618,7 @@ interface SessionContract extends ContractWorld {
 
     @Test
     default void shortLossOfTheConnectionDoesNotEndASession() {
-        fixture().require(Fault.CUT);
+        fixture().require(FaultKind.CUT);
         Session session = openElsewhere("tester");
         for (int i = 0; i < 5; i++) {
             fixture().cut(session);

@@ -141,7 +141,7 @@ interface TicketContract extends ContractWorld {
     @Test
     @Guarantee({9, 8})
     default void ticketsTakenTogetherAreFoundAgainWhenTheReplyWasLost() {
-        fixture().require(Fault.LOSE_REPLY);
+        fixture().require(FaultKind.LOSE_REPLY);
         Session session = open();
         Key other = QUEUE.parent().orElseThrow().child("another-queue");
         await(session.dequeue(await(session.enqueue(QUEUE, "x", null))));
@@ -227,7 +227,7 @@ interface TicketContract extends ContractWorld {
     @Test
     @Guarantee(8)
     default void laterTicketIsGreaterAfterAnOperatorRemovedTheQueue() {
-        fixture().require(Fault.DELETE_RAW);
+        fixture().require(FaultKind.DELETE_RAW);
         Session session = open();
         Ticket before = enqueue(session);
         fixture().deleteRaw(QUEUE);
@@ -240,7 +240,7 @@ interface TicketContract extends ContractWorld {
     @Test
     @Guarantee(8)
     default void laterTicketIsGreaterAfterARestartOfTheService() {
-        fixture().require(Fault.STOP_SERVICE);
+        fixture().require(FaultKind.STOP_SERVICE);
         Session session = open();
         Ticket before = enqueue(session);
         fixture().stopService();
@@ -253,7 +253,7 @@ interface TicketContract extends ContractWorld {
     @Test
     @Guarantee(8)
     default void laterTicketIsGreaterUnderTheNextLeader() {
-        fixture().require(Fault.KILL_LEADER);
+        fixture().require(FaultKind.KILL_LEADER);
         Session session = open();
         Ticket before = enqueue(session);
         fixture().killLeader();
@@ -332,7 +332,7 @@ interface TicketContract extends ContractWorld {
     @Test
     @Guarantee(8)
     default void dequeueOfATicketThatAnOperatorRemovedSucceeds() {
-        fixture().require(Fault.DELETE_RAW);
+        fixture().require(FaultKind.DELETE_RAW);
         Session session = open();
         Ticket ticket = enqueue(session);
         fixture().deleteRaw(QUEUE);
@@ -342,7 +342,7 @@ interface TicketContract extends ContractWorld {
     @Test
     @Guarantee({8, 9})
     default void dequeueWaitsForTheReconnection() {
-        fixture().require(Fault.CUT);
+        fixture().require(FaultKind.CUT);
         Session session = openElsewhere("tester");
         Session other = open("other");
         Ticket ticket = enqueue(session);
@@ -358,7 +358,7 @@ interface TicketContract extends ContractWorld {
     @Test
     @Guarantee(12)
     default void cancelledDequeueStillRemovesTheTicket() {
-        fixture().require(Fault.CUT);
+        fixture().require(FaultKind.CUT);
         Session session = openElsewhere("tester");
         Session other = open("other");
         Ticket ticket = enqueue(session);
@@ -413,7 +413,7 @@ interface TicketContract extends ContractWorld {
     @Test
     @Guarantee(12)
     default void enqueueThatIsCancelledWhileSuspendedLeavesNoTicket() {
-        fixture().require(Fault.CUT);
+        fixture().require(FaultKind.CUT);
         Session session = openElsewhere("tester");
         suspend(session);
         session.enqueue(QUEUE, "w", null).cancel(false);
@@ -437,7 +437,7 @@ interface TicketContract extends ContractWorld {
     @Test
     @Guarantee({9, 12})
     default void enqueueThatIsCancelledAfterItsReplyWasLostLeavesNoTicket() {
-        fixture().require(Fault.LOSE_REPLY, Fault.CUT);
+        fixture().require(FaultKind.LOSE_REPLY, FaultKind.CUT);
         Session session = openElsewhere("tester");
         Session other = open("other");
         enqueue(other);
@@ -487,7 +487,7 @@ interface TicketContract extends ContractWorld {
     @Test
     @Guarantee(12)
     default void commitThatIsCancelledBeforeItWasSentDoesNotHappen() {
-        fixture().require(Fault.CUT);
+        fixture().require(FaultKind.CUT);
         Session session = openElsewhere("tester");
         suspend(session);
         session.commit(Commit.builder().create(A, null).build()).cancel(false);

@@ -27,7 +27,7 @@ interface UnknownOutcomeContract extends ContractWorld {
     @Test
     @Guarantee(9)
     default void createWhoseReplyIsLostReturnsItsOriginalResult() {
-        fixture().require(Fault.LOSE_REPLY);
+        fixture().require(FaultKind.LOSE_REPLY);
         Session session = openElsewhere("tester");
         fixture().loseNextReply(session);
         long revision = create(session, A, "a").revision();
@@ -39,7 +39,7 @@ interface UnknownOutcomeContract extends ContractWorld {
     @Test
     @Guarantee(9)
     default void updateWhoseReplyIsLostIsAppliedOnce() {
-        fixture().require(Fault.LOSE_REPLY);
+        fixture().require(FaultKind.LOSE_REPLY);
         Session session = openElsewhere("tester");
         create(session, A, "one");
         RecordedView view = begunWatching(open("other"), A, Watch.Scope.ENTRY);
@@ -59,7 +59,7 @@ interface UnknownOutcomeContract extends ContractWorld {
     @Test
     @Guarantee(9)
     default void conditionalUpdateWhoseReplyIsLostDoesNotFailOnItself() {
-        fixture().require(Fault.LOSE_REPLY);
+        fixture().require(FaultKind.LOSE_REPLY);
         Session session = openElsewhere("tester");
         create(session, A, "one");
         Entry read = existing(session, A);
@@ -73,7 +73,7 @@ interface UnknownOutcomeContract extends ContractWorld {
     @Test
     @Guarantee(9)
     default void commitWhoseReplyIsLostDoesNotFailOnItsOwnGuards() {
-        fixture().require(Fault.LOSE_REPLY);
+        fixture().require(FaultKind.LOSE_REPLY);
         Session session = openElsewhere("tester");
         create(session, A, "one");
         create(session, B, "b");
@@ -93,7 +93,7 @@ interface UnknownOutcomeContract extends ContractWorld {
     @Test
     @Guarantee(9)
     default void deleteWhoseReplyIsLostSucceeds() {
-        fixture().require(Fault.LOSE_REPLY);
+        fixture().require(FaultKind.LOSE_REPLY);
         Session session = openElsewhere("tester");
         long created = create(session, A, "a").revision();
         fixture().loseNextReply(session);
@@ -104,7 +104,7 @@ interface UnknownOutcomeContract extends ContractWorld {
     @Test
     @Guarantee(9)
     default void failureWhoseReplyIsLostIsStillTheFailure() {
-        fixture().require(Fault.LOSE_REPLY);
+        fixture().require(FaultKind.LOSE_REPLY);
         Session session = openElsewhere("tester");
         create(session, A, "a");
         fixture().loseNextReply(session);
@@ -118,7 +118,7 @@ interface UnknownOutcomeContract extends ContractWorld {
     @Test
     @Guarantee(9)
     default void commitWhoseRequestIsLostHappensOnce() {
-        fixture().require(Fault.LOSE_REQUEST);
+        fixture().require(FaultKind.LOSE_REQUEST);
         Session session = openElsewhere("tester");
         fixture().loseNextRequest(session);
         long revision = create(session, A, "a").revision();
@@ -129,7 +129,7 @@ interface UnknownOutcomeContract extends ContractWorld {
     @Test
     @Guarantee(9)
     default void lostReplyIsNotMistakenWhenOthersWriteInBetween() {
-        fixture().require(Fault.LOSE_REPLY, Fault.CUT);
+        fixture().require(FaultKind.LOSE_REPLY, FaultKind.CUT);
         Session session = openElsewhere("tester");
         Session other = open("other");
         create(other, A, "one");
@@ -153,7 +153,7 @@ interface UnknownOutcomeContract extends ContractWorld {
     @Test
     @Guarantee(9)
     default void operationsHappenOnceHoweverOftenTheConnectionBreaks() {
-        fixture().require(Fault.LOSE_REPLY, Fault.LOSE_REQUEST);
+        fixture().require(FaultKind.LOSE_REPLY, FaultKind.LOSE_REQUEST);
         Session session = openElsewhere("tester");
         create(session, A, "0");
         for (int i = 1; i <= 12; i++) {
@@ -176,7 +176,7 @@ interface UnknownOutcomeContract extends ContractWorld {
     @Test
     @Guarantee({8, 9})
     default void enqueueWhoseReplyIsLostFindsItsTicket() {
-        fixture().require(Fault.LOSE_REPLY);
+        fixture().require(FaultKind.LOSE_REPLY);
         Session session = openElsewhere("tester");
         Session other = open("other");
         Ticket ahead = enqueue(other);
@@ -191,7 +191,7 @@ interface UnknownOutcomeContract extends ContractWorld {
     @Test
     @Guarantee({8, 9})
     default void enqueueWhoseRequestIsLostTakesOneTicket() {
-        fixture().require(Fault.LOSE_REQUEST);
+        fixture().require(FaultKind.LOSE_REQUEST);
         Session session = openElsewhere("tester");
         fixture().loseNextRequest(session);
         Ticket ticket = enqueue(session);
@@ -202,7 +202,7 @@ interface UnknownOutcomeContract extends ContractWorld {
     @Test
     @Guarantee({8, 9})
     default void dequeueWhoseReplyOrRequestIsLostSucceeds() {
-        fixture().require(Fault.LOSE_REPLY, Fault.LOSE_REQUEST);
+        fixture().require(FaultKind.LOSE_REPLY, FaultKind.LOSE_REQUEST);
         Session session = openElsewhere("tester");
         Ticket stays = enqueue(session);
         Ticket first = enqueue(session);
@@ -219,7 +219,7 @@ interface UnknownOutcomeContract extends ContractWorld {
     @Test
     @Guarantee({6, 9})
     default void enqueueOfUnknownFateLeavesNothingWhenItsSessionExpires() {
-        fixture().require(Fault.CUT, Fault.EXPIRE);
+        fixture().require(FaultKind.CUT, FaultKind.EXPIRE);
         Session session = openElsewhere("tester");
         Session other = open("other");
         CompletableFuture<Ticket> enqueue = session.enqueue(QUEUE, "w", null);
@@ -236,7 +236,7 @@ interface UnknownOutcomeContract extends ContractWorld {
     @Test
     @Guarantee({9, 10})
     default void commitInFlightAtExpiryIsReportedTruthfully() {
-        fixture().require(Fault.LOSE_REPLY, Fault.CUT, Fault.EXPIRE);
+        fixture().require(FaultKind.LOSE_REPLY, FaultKind.CUT, FaultKind.EXPIRE);
         Session session = openElsewhere("tester");
         Session other = open("other");
         RecordedView view = begunWatching(other, A, Watch.Scope.ENTRY);

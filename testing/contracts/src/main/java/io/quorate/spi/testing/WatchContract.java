@@ -182,7 +182,7 @@ interface WatchContract extends ContractWorld {
     @Test
     @Guarantee({4, 5})
     default void ticketWatchReportsTheTicketsStateAfterAGap() {
-        fixture().require(Fault.CUT);
+        fixture().require(FaultKind.CUT);
         Session watcher = openElsewhere("watcher");
         Session owner = open("owner");
         Ticket stays = enqueue(owner);
@@ -243,7 +243,7 @@ interface WatchContract extends ContractWorld {
     @Test
     @Guarantee(5)
     default void gapBringsTheViewUpToDate() {
-        fixture().require(Fault.CUT);
+        fixture().require(FaultKind.CUT);
         Session watcher = openElsewhere("watcher");
         Session writer = open("writer");
         long first = 0;
@@ -278,7 +278,7 @@ interface WatchContract extends ContractWorld {
     @Test
     @Guarantee(5)
     default void gapBringsAViewOfAQueueUpToDate() {
-        fixture().require(Fault.CUT);
+        fixture().require(FaultKind.CUT);
         Session watcher = openElsewhere("watcher");
         Session other = open("other");
         Ticket leaves = enqueue(other);
@@ -299,7 +299,7 @@ interface WatchContract extends ContractWorld {
     @Test
     @Guarantee(5)
     default void gapReportsThatEverythingIsGone() {
-        fixture().require(Fault.CUT);
+        fixture().require(FaultKind.CUT);
         Session watcher = openElsewhere("watcher");
         Session writer = open("writer");
         create(writer, A.child("x"), "x");
@@ -314,7 +314,7 @@ interface WatchContract extends ContractWorld {
     @Test
     @Guarantee(5)
     default void gapWithoutChangesIsReportedByAnEmptyBatch() {
-        fixture().require(Fault.CUT);
+        fixture().require(FaultKind.CUT);
         Session watcher = openElsewhere("watcher");
         create(watcher, A, "a");
         RecordedView view = begunWatching(watcher, A, Watch.Scope.ENTRY);
@@ -329,7 +329,7 @@ interface WatchContract extends ContractWorld {
     @Test
     @Guarantee(5)
     default void watchThatIsSetWhileSuspendedIsServedLater() {
-        fixture().require(Fault.CUT);
+        fixture().require(FaultKind.CUT);
         Session watcher = openElsewhere("watcher");
         suspend(watcher);
         RecordedView view = watching(watcher, A, Watch.Scope.ENTRY);
@@ -342,7 +342,7 @@ interface WatchContract extends ContractWorld {
     @Test
     @Guarantee(5)
     default void watchSurvivesARestartOfTheService() {
-        fixture().require(Fault.STOP_SERVICE);
+        fixture().require(FaultKind.STOP_SERVICE);
         Session session = open();
         create(session, A, "before");
         RecordedView view = begunWatching(session, A, Watch.Scope.ENTRY);
@@ -355,7 +355,7 @@ interface WatchContract extends ContractWorld {
     @Test
     @Guarantee(5)
     default void watchSurvivesTheLeader() {
-        fixture().require(Fault.KILL_LEADER);
+        fixture().require(FaultKind.KILL_LEADER);
         Session watcher = openElsewhere("watcher");
         Session writer = open("writer");
         create(writer, A, "before");
@@ -368,7 +368,7 @@ interface WatchContract extends ContractWorld {
     @Test
     @Guarantee(5)
     default void deletionByAnOperatorIsSeen() {
-        fixture().require(Fault.DELETE_RAW);
+        fixture().require(FaultKind.DELETE_RAW);
         Session session = open();
         Ticket ticket = enqueue(session);
         create(session, A.child("x"), "x");
@@ -488,7 +488,7 @@ interface WatchContract extends ContractWorld {
     @Test
     @Guarantee(10)
     default void expiryOfTheSessionEndsItsWatches() {
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         Session session = openElsewhere("expires");
         RecordedView view = begunWatching(session, A, Watch.Scope.ENTRY);
         fixture().expire(session);

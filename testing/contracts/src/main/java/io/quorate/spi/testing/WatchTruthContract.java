@@ -77,7 +77,7 @@ interface WatchTruthContract extends ContractWorld {
     @Test
     @Guarantee({4, 5})
     default void viewIsTheTruthAcrossReconnections() {
-        fixture().require(Fault.CUT);
+        fixture().require(FaultKind.CUT);
         Session watcher = openElsewhere("watcher");
         RecordedView view = begunWatching(watcher, PARENT, Watch.Scope.SUBTREE);
         RandomWriters writers = new RandomWriters(List.of(open("writer-1"), open("writer-2")));
@@ -242,7 +242,7 @@ interface WatchTruthContract extends ContractWorld {
     @Test
     @Guarantee({4, 9})
     default void originalResultOfALostReplyDoesNotOvertakeTheBatchEither() {
-        fixture().require(Fault.LOSE_REPLY);
+        fixture().require(FaultKind.LOSE_REPLY);
         Session session = open();
         create(session, A, "start");
         RecordedView view = begunWatching(session, PARENT, Watch.Scope.SUBTREE);

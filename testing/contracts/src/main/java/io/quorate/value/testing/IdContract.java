@@ -12,7 +12,7 @@ import io.quorate.Quorate;
 import io.quorate.SessionClosedException;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Session;
-import io.quorate.spi.testing.Fault;
+import io.quorate.spi.testing.FaultKind;
 import io.quorate.testing.AlteredBackend;
 import io.quorate.testing.RecipeContract;
 import io.quorate.value.IdGenerator;
@@ -76,7 +76,7 @@ public abstract class IdContract extends RecipeContract {
     /** There is no clock that a test could set back: the ids come from revisions. */
     @Test
     void idsAreNeverRepeated() {
-        fixture().require(Fault.EXPIRE, Fault.DELETE_RAW);
+        fixture().require(FaultKind.EXPIRE, FaultKind.DELETE_RAW);
         Quorate client = open("a");
         IdGenerator generator = client.idGenerator(NAME);
         long last = take(MANY, generator);
@@ -95,7 +95,7 @@ public abstract class IdContract extends RecipeContract {
 
     @Test
     void reservationWithLostReplyRepeatsNoId() {
-        fixture().require(Fault.LOSE_REPLY);
+        fixture().require(FaultKind.LOSE_REPLY);
         Quorate client = open("a");
         IdGenerator generator = client.idGenerator(NAME);
         take(1, generator);
@@ -127,7 +127,7 @@ public abstract class IdContract extends RecipeContract {
 
     @Test
     void floorOfOneClientHoldsForAll() {
-        fixture().require(Fault.DELETE_RAW);
+        fixture().require(FaultKind.DELETE_RAW);
         long floor = 1_000_000_000_000_000L;
         IdGenerator early = open("early").idGenerator(NAME);
         take(10, early);
@@ -150,7 +150,7 @@ public abstract class IdContract extends RecipeContract {
 
     @Test
     void floorSurvivesTheDeletionOfTheEntry() {
-        fixture().require(Fault.DELETE_RAW);
+        fixture().require(FaultKind.DELETE_RAW);
         long floor = 1_000_000_000_000_000L;
         Quorate moved = open("moved");
         long last = take(1, IdGenerator.of(moved, NAME, floor));
@@ -169,7 +169,7 @@ public abstract class IdContract extends RecipeContract {
 
     @Test
     void runningClientRestoresTheCopyOfTheFloor() {
-        fixture().require(Fault.DELETE_RAW);
+        fixture().require(FaultKind.DELETE_RAW);
         Quorate moved = open("moved");
         IdGenerator generator = IdGenerator.of(moved, NAME, 1_000_000_000_000_000L);
         take(1, generator);
@@ -185,7 +185,7 @@ public abstract class IdContract extends RecipeContract {
     /** An earlier release has raised the floor in the generator's entry only. */
     @Test
     void floorOfAnEarlierReleaseIsCopied() {
-        fixture().require(Fault.DELETE_RAW);
+        fixture().require(FaultKind.DELETE_RAW);
         Quorate client = open("a");
         await(session(client)
                 .commit(Commit.builder()
@@ -231,7 +231,7 @@ public abstract class IdContract extends RecipeContract {
     @Test
     void reservedIdsAreAvailableWithoutTheBackend() throws InterruptedException {
         assumeRealTime();
-        fixture().require(Fault.HANG);
+        fixture().require(FaultKind.HANG);
         Quorate client = open("a", options -> options.operationTimeout(Duration.ofMillis(50)));
         IdGenerator generator = client.idGenerator(NAME);
         all.add(await(generator.nextAsync()));

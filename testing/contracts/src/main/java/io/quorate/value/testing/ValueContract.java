@@ -12,7 +12,7 @@ import io.quorate.SessionClosedException;
 import io.quorate.TimeoutExceededException;
 import io.quorate.Watcher;
 import io.quorate.spi.Session;
-import io.quorate.spi.testing.Fault;
+import io.quorate.spi.testing.FaultKind;
 import io.quorate.testing.RecipeContract;
 import io.quorate.value.AtomicValue;
 import io.quorate.value.AtomicValue.Versioned;
@@ -62,7 +62,7 @@ public abstract class ValueContract extends RecipeContract {
 
     @Test
     void additionWithLostReplyCountsOnce() {
-        fixture().require(Fault.LOSE_REPLY);
+        fixture().require(FaultKind.LOSE_REPLY);
         Quorate client = open("a");
         DistributedAtomicLong number = client.atomicLong(NAME);
         await(number.addAndGetAsync(1));
@@ -75,7 +75,7 @@ public abstract class ValueContract extends RecipeContract {
 
     @Test
     void additionWithLostRequestCountsOnce() {
-        fixture().require(Fault.LOSE_REQUEST);
+        fixture().require(FaultKind.LOSE_REQUEST);
         Quorate client = open("a");
         DistributedAtomicLong number = client.atomicLong(NAME);
         await(number.addAndGetAsync(1));
@@ -141,7 +141,7 @@ public abstract class ValueContract extends RecipeContract {
     @Test
     void timeoutSaysWhetherAnAdditionMayCount() {
         assumeRealTime();
-        fixture().require(Fault.HANG);
+        fixture().require(FaultKind.HANG);
         Quorate client = open("a", options -> options.operationTimeout(Duration.ofMillis(50)));
         DistributedAtomicLong number = client.atomicLong(NAME);
         await(number.addAndGetAsync(1));
@@ -189,7 +189,7 @@ public abstract class ValueContract extends RecipeContract {
 
     @Test
     void additionsContinueInTheNextSession() {
-        fixture().require(Fault.EXPIRE);
+        fixture().require(FaultKind.EXPIRE);
         Quorate client = open("a");
         DistributedAtomicLong number = client.atomicLong(NAME);
         await(number.addAndGetAsync(1));
@@ -210,7 +210,7 @@ public abstract class ValueContract extends RecipeContract {
 
     @Test
     void additionsSurviveTheDeathOfTheServicesLeader() {
-        fixture().require(Fault.KILL_LEADER);
+        fixture().require(FaultKind.KILL_LEADER);
         DistributedAtomicLong number = number("a");
         await(number.addAndGetAsync(1));
 
@@ -224,7 +224,7 @@ public abstract class ValueContract extends RecipeContract {
 
     @Test
     void deletedCounterRestarts() {
-        fixture().require(Fault.DELETE_RAW);
+        fixture().require(FaultKind.DELETE_RAW);
         DistributedAtomicLong number = number("a");
         await(number.addAndGetAsync(5));
         await(number.addAndGetAsync(5));

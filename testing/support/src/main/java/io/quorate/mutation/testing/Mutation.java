@@ -44,7 +44,7 @@ public record Mutation(String file, String find, String replace) {
 
     /** Returns the source with the mistake. */
     public String source() {
-        return plantedIn(read(path()));
+        return applyTo(read(path()));
     }
 
     /** Returns the sources of a mistake that takes several changes. */
@@ -52,7 +52,7 @@ public record Mutation(String file, String find, String replace) {
         Map<Path, String> sources = new LinkedHashMap<>();
         for (Mutation each : mutations) {
             Path path = each.path();
-            sources.put(path, each.plantedIn(sources.computeIfAbsent(path, Mutation::read)));
+            sources.put(path, each.applyTo(sources.computeIfAbsent(path, Mutation::read)));
         }
         return sources;
     }
@@ -66,17 +66,17 @@ public record Mutation(String file, String find, String replace) {
         return project.resolve(file);
     }
 
-    private String plantedIn(String source) {
+    private String applyTo(String source) {
         String code = Stream.of(find.strip().split("\\s+")).map(Pattern::quote).collect(Collectors.joining(GAP));
         Matcher right = Pattern.compile(code).matcher(source);
         assertThat(right.find())
                 .as("%s no longer reads `%s`: bring the mutation up to date", file, find)
                 .isTrue();
-        String planted = source.substring(0, right.start()) + replace + source.substring(right.end());
+        String mutated = source.substring(0, right.start()) + replace + source.substring(right.end());
         assertThat(right.find())
                 .as("`%s` occurs more than once in %s: make the mutation say which", find, file)
                 .isFalse();
-        return planted;
+        return mutated;
     }
 
     private static String read(Path path) {

@@ -1,4 +1,4 @@
-/** Mistakes planted in sources, to see whether the checks notice them. */
+/** Mutation tests: they change a line of the sources, and expect a check to fail. */
 @NullMarked
 package io.quorate.mutation.testing;
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Each check detects the error that it exists for, and accepts a correct history. */
-class PlantedLiesTest {
+class FalseResultsTest {
 
     private static final String KEY = "kv/0/k1";
 
@@ -138,8 +138,8 @@ class PlantedLiesTest {
         assertViolates("WritesOnce", () -> create(NodeKind.PERSISTENT, "/b", "v1"));
     }
 
-    private static void assertViolates(String property, ThrowingCallable planted) {
-        assertThatThrownBy(planted).isInstanceOf(PropertyViolated.class).hasMessageStartingWith(property);
+    private static void assertViolates(String property, ThrowingCallable falseResult) {
+        assertThatThrownBy(falseResult).isInstanceOf(PropertyViolated.class).hasMessageStartingWith(property);
     }
 
     @Test

@@ -1,7 +1,7 @@
 package io.quorate.spi.testing;
 
 /** A fault that a {@link BackendFixture} can cause in a service or in a client's connection. */
-public enum Fault {
+public enum FaultKind {
     /** {@link BackendFixture#cut} and {@link BackendFixture#restore}. */
     CUT,
     /** {@link BackendFixture#hang}. */

@@ -4,17 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
 import io.quorate.embedded.EmbeddedEnsemble;
+import io.quorate.mutation.testing.Mutants;
 import io.quorate.mutation.testing.MutatedClasses;
 import io.quorate.mutation.testing.Mutation;
-import io.quorate.mutation.testing.PlantedMistakes;
 import io.quorate.support.Thorough;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** The tests in virtual time must detect each planted mistake about the life of a session. */
+/** The tests in virtual time must detect each mutant of a session's timeout. */
 @Thorough
-class PlantedSourceBugsTest {
+class SessionMutantsTest {
 
     /** Mistakes in the engine. */
     private enum Bug {
@@ -61,12 +61,12 @@ class PlantedSourceBugsTest {
     }
 
     @Test
-    void everyPlantedBugIsCaught() throws Exception {
-        PlantedMistakes planted = new PlantedMistakes();
-        for (Bug bug : PlantedMistakes.ofThisRun(List.of(Bug.values()), bug -> List.of(bug.mutation))) {
+    void everyMutantIsCaught() throws Exception {
+        Mutants mutants = new Mutants();
+        for (Bug bug : Mutants.ofThisRun(List.of(Bug.values()), bug -> List.of(bug.mutation))) {
             MutatedClasses classes = MutatedClasses.with(List.of(bug.mutation), Quorate.class, EmbeddedEnsemble.class);
-            planted.report(bug.name(), (String) classes.call(PlantedSourceBugsTest.class, "firstFailure"));
+            mutants.report(bug.name(), (String) classes.call(SessionMutantsTest.class, "firstFailure"));
         }
-        assertThat(planted.missed()).isEmpty();
+        assertThat(mutants.missed()).isEmpty();
     }
 }

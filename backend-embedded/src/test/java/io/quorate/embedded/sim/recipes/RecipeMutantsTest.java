@@ -2,16 +2,16 @@ package io.quorate.embedded.sim.recipes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.mutation.testing.PlantedMistakes;
+import io.quorate.mutation.testing.Mutants;
 import io.quorate.support.Thorough;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The schedules must detect the classic mistakes of recipes. {@code .ci/planted} plants all of them. */
+/** The schedules must detect the classic mistakes of recipes. {@code .ci/source-mutants} runs all of them. */
 @Thorough
-class PlantedRecipeBugsTest {
+class RecipeMutantsTest {
 
     private static final List<RecipeBug> CLASSICAL = List.of(
             RecipeBug.TICKET_OF_THE_FORMER_SESSION_IS_ADOPTED,
@@ -27,13 +27,12 @@ class PlantedRecipeBugsTest {
 
     @ParameterizedTest
     @EnumSource
-    void mistakeCanBePlantedInTheSourcesAsTheyAre(RecipeBug bug) {
+    void mutantAppliesToThePresentSources(RecipeBug bug) {
         assertThat(bug.mutation.source()).isNotEmpty();
     }
 
     @Test
     void simulationCatchesTheClassicalMistakes() throws Exception {
-        assertThat(PlantedRecipeBugs.run(PlantedMistakes.ofThisRun(CLASSICAL), 5_000))
-                .isEmpty();
+        assertThat(RecipeMutants.run(Mutants.ofThisRun(CLASSICAL), 5_000)).isEmpty();
     }
 }

@@ -3,18 +3,17 @@ package io.quorate.embedded.sim;
 import io.quorate.Quorate;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.member.RuntimeFlaw;
+import io.quorate.mutation.testing.Mutants;
 import io.quorate.mutation.testing.MutatedClasses;
 import io.quorate.mutation.testing.Mutation;
-import io.quorate.mutation.testing.PlantedMistakes;
 import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plants mistakes into the engine or into its simulated environment, one at a time, and runs schedules until a check
- * detects each.
+ * Mutates the engine or its simulated environment, one mutant at a time, and runs schedules until a check detects each.
  */
-final class PlantedBugs {
+final class EngineMutants {
 
     /** Mistakes of the state that random schedules of the full engine must detect. */
     private static final List<SourceBug> STATES =
@@ -22,17 +21,17 @@ final class PlantedBugs {
 
     private final int schedulesPerBug;
     private final @Nullable String only;
-    private final PlantedMistakes planted = new PlantedMistakes();
+    private final Mutants mutants = new Mutants();
 
     /** Creates a run of all mistakes, or of one. */
-    PlantedBugs(int schedulesPerBug, @Nullable String only) {
+    EngineMutants(int schedulesPerBug, @Nullable String only) {
         this.only = only;
         this.schedulesPerBug = schedulesPerBug;
     }
 
     public static void main(String[] args) throws Exception {
-        PlantedBugs bugs =
-                new PlantedBugs(args.length > 0 ? Integer.parseInt(args[0]) : 3_000, args.length > 1 ? args[1] : null);
+        EngineMutants bugs = new EngineMutants(
+                args.length > 0 ? Integer.parseInt(args[0]) : 3_000, args.length > 1 ? args[1] : null);
         if (!bugs.run().isEmpty()) {
             System.exit(1);
         }
@@ -40,24 +39,23 @@ final class PlantedBugs {
 
     /** Runs all mistakes, and returns the names of the undetected ones. */
     List<String> run() throws Exception {
-        for (ProtocolBug bug :
-                chosen(PlantedMistakes.ofThisRun(List.of(ProtocolBug.values()), each -> each.mutations))) {
-            planted.report(bug.name(), failure(bug.mutations, bug.name(), false));
+        for (ProtocolBug bug : chosen(Mutants.ofThisRun(List.of(ProtocolBug.values()), each -> each.mutations))) {
+            mutants.report(bug.name(), failure(bug.mutations, bug.name(), false));
         }
-        for (DiskFlaw flaw : chosen(PlantedMistakes.ofThisRun(List.of(DiskFlaw.values())))) {
+        for (DiskFlaw flaw : chosen(Mutants.ofThisRun(List.of(DiskFlaw.values())))) {
             if (flaw != DiskFlaw.NONE) {
                 search(flaw.name(), seed -> new RandomRun(seed, flaw).run(Simulation.EVENTS));
             }
         }
-        for (RuntimeFlaw flaw : chosen(PlantedMistakes.ofThisRun(List.of(RuntimeFlaw.values())))) {
+        for (RuntimeFlaw flaw : chosen(Mutants.ofThisRun(List.of(RuntimeFlaw.values())))) {
             if (flaw != RuntimeFlaw.NONE) {
                 search("RUNTIME_" + flaw, seed -> twice(seed, flaw));
             }
         }
-        for (SourceBug bug : chosen(PlantedMistakes.ofThisRun(STATES))) {
-            planted.report("STATE_" + bug, failure(bug.mutations, "STATE_" + bug, true));
+        for (SourceBug bug : chosen(Mutants.ofThisRun(STATES))) {
+            mutants.report("STATE_" + bug, failure(bug.mutations, "STATE_" + bug, true));
         }
-        return planted.missed();
+        return mutants.missed();
     }
 
     private <T extends Enum<T>> List<T> chosen(List<T> mistakes) {
@@ -68,7 +66,7 @@ final class PlantedBugs {
 
     private @Nullable String failure(List<Mutation> mutations, String name, boolean wholeEngine) throws Exception {
         return (String) MutatedClasses.with(mutations, Quorate.class, EmbeddedEnsemble.class)
-                .call(PlantedBugs.class, "firstFailure", name, schedulesPerBug, wholeEngine);
+                .call(EngineMutants.class, "firstFailure", name, schedulesPerBug, wholeEngine);
     }
 
     /**
@@ -98,7 +96,7 @@ final class PlantedBugs {
     }
 
     private void search(String name, LongFunction<RandomRun.Outcome> schedule) {
-        planted.report(
+        mutants.report(
                 name,
                 KnownSeeds.firstFailure(
                         name, schedulesPerBug, seed -> schedule.apply(seed).failure()));

@@ -5,8 +5,8 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.quorate.Quorate;
 import io.quorate.embedded.EmbeddedEnsemble;
+import io.quorate.mutation.testing.Mutants;
 import io.quorate.mutation.testing.MutatedClasses;
-import io.quorate.mutation.testing.PlantedMistakes;
 import io.quorate.support.Thorough;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,16 +15,16 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 @Thorough
-class PlantedBugsTest {
+class EngineMutantsTest {
 
     @Test
-    void simulationDetectsEveryPlantedBug() throws Exception {
-        assertThat(new PlantedBugs(20_000, null).run()).isEmpty();
+    void simulationDetectsEveryMutant() throws Exception {
+        assertThat(new EngineMutants(20_000, null).run()).isEmpty();
     }
 
     /** Returns some mistakes of the protocol, each with the property that must detect it alone. */
     static List<Arguments> mistakesOfTheProtocol() {
-        return PlantedMistakes.ofThisRun(List.of(
+        return Mutants.ofThisRun(List.of(
                 arguments("OneLeaderPerEpoch", ProtocolBug.QUORUM_TOO_SMALL),
                 arguments("TotalOrder", ProtocolBug.APPLIED_BEFORE_COMMITTED),
                 arguments("LocalPrimaryOrder", ProtocolBug.COMMON_POINT_BY_INDEX),
@@ -44,13 +44,13 @@ class PlantedBugsTest {
     @MethodSource("mistakesOfTheProtocol")
     void singlePropertyDetectsAMistakeOfTheProtocol(String property, ProtocolBug bug) throws Exception {
         assertThat(MutatedClasses.with(bug.mutations, Quorate.class, EmbeddedEnsemble.class)
-                        .call(PlantedBugsTest.class, "notices", property, DiskFlaw.NONE.name()))
+                        .call(EngineMutantsTest.class, "notices", property, DiskFlaw.NONE.name()))
                 .isEqualTo(true);
     }
 
     /** Returns some mistakes of the storage, in the same way. */
     static List<Arguments> mistakesOfTheStorage() {
-        return PlantedMistakes.ofThisRun(List.of(
+        return Mutants.ofThisRun(List.of(
                 arguments("Integrity", DiskFlaw.RECORD_ALTERED),
                 arguments("CommittedByQuorum", DiskFlaw.APPEND_REPORTED_EARLY),
                 arguments("EpochsOnDisk", DiskFlaw.PROMISE_REPORTED_EARLY),

@@ -3,16 +3,16 @@ package io.quorate.embedded.sim.recipes;
 import io.quorate.Quorate;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.sim.KnownSeeds;
+import io.quorate.mutation.testing.Mutants;
 import io.quorate.mutation.testing.MutatedClasses;
-import io.quorate.mutation.testing.PlantedMistakes;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Plants mistakes into the sources of the recipes, one at a time, and runs schedules until one detects each. */
-public final class PlantedRecipeBugs {
+/** Mutates the sources of the recipes, one mutant at a time, and runs schedules until one detects each. */
+public final class RecipeMutants {
 
-    private PlantedRecipeBugs() {}
+    private RecipeMutants() {}
 
     /** Runs all mistakes, or the ones named after the number of schedules. */
     public static void main(String[] args) throws Exception {
@@ -24,15 +24,15 @@ public final class PlantedRecipeBugs {
         }
     }
 
-    /** Plants mistakes one at a time. Returns the names of the undetected ones. */
+    /** Runs the mutants one at a time. Returns the names of the undetected ones. */
     static List<String> run(List<RecipeBug> bugs, int schedulesPerBug) throws Exception {
-        PlantedMistakes planted = new PlantedMistakes();
+        Mutants mutants = new Mutants();
         for (RecipeBug bug : bugs) {
             String name = "RECIPE_" + bug;
             MutatedClasses classes = MutatedClasses.with(List.of(bug.mutation), Quorate.class, EmbeddedEnsemble.class);
-            planted.report(name, (String) classes.call(PlantedRecipeBugs.class, "firstFailure", name, schedulesPerBug));
+            mutants.report(name, (String) classes.call(RecipeMutants.class, "firstFailure", name, schedulesPerBug));
         }
-        return planted.missed();
+        return mutants.missed();
     }
 
     /**
