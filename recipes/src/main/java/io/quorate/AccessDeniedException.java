@@ -7,7 +7,7 @@ public final class AccessDeniedException extends QuorateException {
 
     private static final long serialVersionUID = 1L;
 
-    /** Creates it; the message must not contain credentials. */
+    /** Creates the exception. Its message must not contain credentials. */
     public AccessDeniedException(String message, @Nullable Throwable cause) {
         super(Outcome.DID_NOT_HAPPEN, message, cause);
     }

@@ -23,7 +23,6 @@ import io.quorate.lock.DistributedLock;
 import io.quorate.lock.DistributedReadWriteLock;
 import io.quorate.lock.DistributedSemaphore;
 import io.quorate.queue.TaskQueue;
-import io.quorate.recipe.Projection;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.shard.ShardMap;
 import io.quorate.shard.ShardOwner;
@@ -40,7 +39,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 
 /**
  * The operations for operators and their tools: they list and watch all recipes, and take locks and sessions away from
@@ -279,10 +277,5 @@ public final class Admin {
      */
     public Watcher<SortedMap<String, List<ConfigPublisher.Status.Instance>>> watchConfigInstances() {
         return ConfigPublisher.watchAllInstances(context);
-    }
-
-    private <T> Watcher<SortedMap<String, T>> watchAll(
-            String what, Key recipes, Function<Key, Projection<T>> projectionOfOne) {
-        return context.watch("all " + what, recipes.toString(), recipes, Projection.byName(recipes, projectionOfOne));
     }
 }

@@ -33,17 +33,17 @@ public final class BackendUnavailableException extends QuorateException {
     private final Reason reason;
     private final @Nullable Duration retryAfter;
 
-    /** Creates it for a backend that does not answer. */
+    /** Creates the exception for a backend that does not answer. */
     public BackendUnavailableException(String message, @Nullable Throwable cause) {
         this(Reason.UNREACHABLE, message, null, cause);
     }
 
-    /** Creates it with its reason. */
+    /** Creates the exception with its reason. */
     public BackendUnavailableException(Reason reason, String message, @Nullable Throwable cause) {
         this(reason, message, null, cause);
     }
 
-    /** Creates it with the time after which a retry makes sense, if that is known. */
+    /** Creates the exception with the time after which a retry makes sense, if that is known. */
     public BackendUnavailableException(
             Reason reason, String message, @Nullable Duration retryAfter, @Nullable Throwable cause) {
         super(Outcome.DID_NOT_HAPPEN, message, cause);

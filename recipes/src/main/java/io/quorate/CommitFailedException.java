@@ -26,7 +26,7 @@ public final class CommitFailedException extends QuorateException {
         PARENT_IS_OWNED,
         /**
          * A queue holds an entry that this release does not understand. It may be the ticket of a newer release or of
-         * another program, and its owner may have its turn.
+         * another program, and its owner may hold a grant.
          */
         FOREIGN_ENTRY;
 
@@ -47,7 +47,7 @@ public final class CommitFailedException extends QuorateException {
         this.key = key;
     }
 
-    /** Creates it for a guard that does not hold. */
+    /** Creates the exception for a guard that does not hold. */
     public static CommitFailedException guardFailed(int index, Guard guard) {
         return new CommitFailedException(
                 Reason.GUARD_FAILED, index, guard.key(), "guard " + index + " does not hold: " + explain(guard));
@@ -65,17 +65,17 @@ public final class CommitFailedException extends QuorateException {
         return guard.key() + " does not exist";
     }
 
-    /** Creates it for an operation that creates an existing entry. */
+    /** Creates the exception for an operation that creates an existing entry. */
     public static CommitFailedException keyExists(int index, Key key) {
         return failed(Reason.KEY_EXISTS, index, key, "creates " + key + ", which exists already");
     }
 
-    /** Creates it for an operation that needs an entry that does not exist. */
+    /** Creates the exception for an operation that needs an entry that does not exist. */
     public static CommitFailedException noSuchKey(int index, Key key) {
         return failed(Reason.NO_SUCH_KEY, index, key, "needs " + key + ", which does not exist");
     }
 
-    /** Creates it for an operation that expects an entry at another revision. */
+    /** Creates the exception for an operation that expects an entry at another revision. */
     public static CommitFailedException unexpectedRevision(int index, Key key, long expectedRevision) {
         return failed(
                 Reason.UNEXPECTED_REVISION,
@@ -85,12 +85,12 @@ public final class CommitFailedException extends QuorateException {
                         + ", but it has changed since; read it again and decide again");
     }
 
-    /** Creates it for an operation that deletes an entry with children. */
+    /** Creates the exception for an operation that deletes an entry with children. */
     public static CommitFailedException hasChildren(int index, Key key) {
         return failed(Reason.HAS_CHILDREN, index, key, "deletes " + key + ", which has children; delete them first");
     }
 
-    /** Creates it for an operation that creates an entry below a session-owned one. */
+    /** Creates the exception for an operation that creates an entry below a session-owned one. */
     public static CommitFailedException parentIsOwned(int index, Key key) {
         return failed(
                 Reason.PARENT_IS_OWNED,
@@ -100,7 +100,7 @@ public final class CommitFailedException extends QuorateException {
     }
 
     /**
-     * Creates it for a queue with an entry that this release does not understand.
+     * Creates the exception for a queue with an entry that this release does not understand.
      *
      * @param entry the name of the entry, which need not be a valid segment of a key
      */

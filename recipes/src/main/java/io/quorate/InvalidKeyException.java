@@ -13,7 +13,7 @@ public final class InvalidKeyException extends QuorateException {
     private final int position;
 
     /**
-     * Creates it.
+     * Creates the exception for a text that is no key.
      *
      * @param written what the caller wrote, of which the message quotes the beginning
      * @param reason the rule that is broken

@@ -7,7 +7,7 @@ public final class OutcomeUnknownException extends QuorateException {
 
     private static final long serialVersionUID = 1L;
 
-    /** Creates it. */
+    /** Creates the exception. Its message should say what to check before a retry. */
     public OutcomeUnknownException(String message, @Nullable Throwable cause) {
         super(Outcome.UNKNOWN, message, cause);
     }

@@ -12,7 +12,7 @@ public final class OwnershipLostException extends QuorateException {
 
     private final long token;
 
-    /** Creates it from what is lost, its fencing token, and why. */
+    /** Creates the exception from what is lost, its fencing token, and why. */
     public OwnershipLostException(String what, long token, String cause) {
         super(
                 Outcome.GONE,
@@ -27,7 +27,7 @@ public final class OwnershipLostException extends QuorateException {
         this.token = token;
     }
 
-    /** Creates it for an ownership that is held still, but proven for less time than was asked for. */
+    /** Creates the exception for an ownership that is held still, but proven for less time than was asked for. */
     public static OwnershipLostException provenTooShortly(
             String what, long token, Duration remaining, Duration atLeast) {
         return new OwnershipLostException(
@@ -36,7 +36,7 @@ public final class OwnershipLostException extends QuorateException {
                 token);
     }
 
-    /** Creates it for a token that a resource refuses, because a later holder has used the resource. */
+    /** Creates the exception for a token that a resource refuses, because a later holder has used the resource. */
     public static OwnershipLostException stale(long token, long highest) {
         return new OwnershipLostException(
                 "token " + token + " is stale: a holder with token " + highest

@@ -64,7 +64,12 @@ import java.util.concurrent.Executor;
  * use the same name on the same backend and namespace share the recipe. Each method that takes a name throws
  * {@link InvalidKeyException} if it breaks the grammar of keys.
  *
- * <p>{@link #close()} gives back all that is held, once the tasks of elections have ended.
+ * <p>Each recipe has one method here, with default settings. For other settings, use the builder of its interface, as
+ * in {@code DistributedLock.builder("orders").suspensionPolicy(policy).build(quorate)}.
+ *
+ * <p>{@link #close()} releases all that is held, once the tasks of elections, jobs and shards have ended. From then on,
+ * each method of the client or of a recipe that begins work throws {@link SessionClosedException}, or fails its future
+ * with it.
  */
 public final class Quorate implements RecipeHost, AutoCloseable {
 
@@ -406,16 +411,16 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Closes the client without blocking: everything it holds is given back, all its waiters give up. Idempotent. The
-     * future completes when the session is closed.
+     * Closes the client without blocking: everything it holds is released, and all its waiters stop waiting.
+     * Idempotent. The future completes when the session is closed.
      */
     public CompletableFuture<Void> closeAsync() {
         return lifecycle.closeAsync();
     }
 
     /**
-     * Closes the client as {@link #closeAsync()} does and waits for its threads to end: for bodies of elections as long
-     * as their {@linkplain LeaderElection.Builder#closeTimeout close timeout}, for registrations as long as their
+     * Closes the client as {@link #closeAsync()} does and waits for its threads to end: for the tasks of elections as
+     * long as their {@linkplain LeaderElection.Builder#closeTimeout close timeout}, for registrations as long as their
      * {@linkplain ServiceRegistration.Builder#drainTime drain time}, for anything else that still runs until the
      * operation timeout is over. Callable from any thread; from a callback or an event loop it does not wait. With the
      * backend down it returns after the connection timeout at most; the backend then frees what was held when the

@@ -27,7 +27,7 @@ public abstract class QuorateException extends RuntimeException {
     private final Outcome outcome;
 
     /**
-     * Creates it.
+     * Creates an exception whose message escapes foreign text.
      *
      * @param message what happened and what to do next, without secrets; foreign text in it is escaped
      */

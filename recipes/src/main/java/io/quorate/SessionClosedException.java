@@ -7,17 +7,17 @@ public final class SessionClosedException extends QuorateException {
 
     private static final long serialVersionUID = 1L;
 
-    /** Creates it with a message of its own, for a client that is closed as a whole. */
+    /** Creates the exception with a message of its own, for a client that is closed as a whole. */
     public SessionClosedException(String message) {
         this(message, null);
     }
 
-    /** Creates it with a message of its own, for a client whose backend refuses to open a session. */
+    /** Creates the exception with a message of its own, for a client whose backend refuses to open a session. */
     public SessionClosedException(String message, @Nullable Throwable cause) {
         super(Outcome.GONE, message, cause);
     }
 
-    /** Creates it for a session. */
+    /** Creates the exception for a session. */
     public SessionClosedException(SessionId session) {
         super(Outcome.GONE, "session " + session + " is closed; open a new session", null);
     }

@@ -5,7 +5,7 @@ public final class SessionExpiredException extends QuorateException {
 
     private static final long serialVersionUID = 1L;
 
-    /** Creates it for a session. */
+    /** Creates the exception for a session. */
     public SessionExpiredException(SessionId session) {
         super(
                 Outcome.GONE,

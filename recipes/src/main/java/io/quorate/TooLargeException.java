@@ -11,7 +11,7 @@ public final class TooLargeException extends QuorateException {
     private final long limit;
     private final long actual;
 
-    /** Creates it from what was measured, the most that is allowed, and how much it was. */
+    /** Creates the exception from what was measured, the most that is allowed, and how much it was. */
     public TooLargeException(String what, long limit, long actual) {
         super(
                 Outcome.DID_NOT_HAPPEN,

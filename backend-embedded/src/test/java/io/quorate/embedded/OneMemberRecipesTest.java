@@ -8,6 +8,7 @@ import io.quorate.recipes.testing.CatalogContract;
 import io.quorate.recipes.testing.EntryWatcherContract;
 import io.quorate.recipes.testing.FilledLimit;
 import io.quorate.recipes.testing.FinishedLeaseContract;
+import io.quorate.recipes.testing.HandleContract;
 import io.quorate.recipes.testing.Limit;
 import io.quorate.recipes.testing.RefusalContract;
 import io.quorate.spi.testing.BackendFixture;
@@ -41,6 +42,9 @@ final class OneMemberRecipesTest {
 
     @Nested
     final class ForeignTextSuite extends ForeignTextContract implements OnOneMember {}
+
+    @Nested
+    final class HandleSuite extends HandleContract implements OnOneMember {}
 
     @Nested
     final class GrowthSuite extends GrowthContract implements OnOneMember {}

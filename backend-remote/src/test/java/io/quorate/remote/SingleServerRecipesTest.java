@@ -8,6 +8,7 @@ import io.quorate.recipes.testing.EntryWatcherContract;
 import io.quorate.recipes.testing.FilledLimit;
 import io.quorate.recipes.testing.FinishedLeaseContract;
 import io.quorate.recipes.testing.FirstUseContract;
+import io.quorate.recipes.testing.HandleContract;
 import io.quorate.recipes.testing.Limit;
 import io.quorate.recipes.testing.RefusalContract;
 import io.quorate.remote.testing.ZooKeeperServers;
@@ -38,6 +39,9 @@ final class SingleServerRecipesTest {
 
     @Nested
     final class ForeignTextSuite extends ForeignTextContract implements OnSingleServer {}
+
+    @Nested
+    final class HandleSuite extends HandleContract implements OnSingleServer {}
 
     @Nested
     final class GrowthSuite extends GrowthContract implements OnSingleServer {}

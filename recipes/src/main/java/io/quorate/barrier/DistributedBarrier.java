@@ -1,5 +1,7 @@
 package io.quorate.barrier;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.SessionClosedException;
@@ -79,6 +81,7 @@ public interface DistributedBarrier {
      * @throws InterruptedException if the thread is interrupted while it waits, before the task or after it
      */
     default void run(Duration timeout, Runnable task) throws InterruptedException {
+        requireNonNull(task, "task");
         try (Arrival arrival = enter(timeout)) {
             task.run();
             arrival.leave(timeout);

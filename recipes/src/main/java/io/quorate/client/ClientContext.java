@@ -150,7 +150,11 @@ final class ClientContext implements RecipeContext {
 
     @Override
     public Executor taskExecutor() {
-        return services.taskExecutor();
+        return task -> {
+            // The threads have ended, so the task would wait for ever.
+            ensureNotClosed();
+            services.taskExecutor().execute(task);
+        };
     }
 
     @Override

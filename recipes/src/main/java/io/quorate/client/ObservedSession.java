@@ -38,8 +38,8 @@ final class ObservedSession extends ForwardingSession {
     /** Wraps a session that was just opened, and reports that. */
     static ObservedSession of(Session session, Events events) {
         ObservedSession observed = new ObservedSession(session, events);
-        observed.tell(SessionState.CONNECTED);
-        session.onState(observed::tell);
+        observed.report(SessionState.CONNECTED);
+        session.onState(observed::report);
         return observed;
     }
 
@@ -103,7 +103,7 @@ final class ObservedSession extends ForwardingSession {
         return new OperationEnded(operation, took, given ? Result.CANCELLED : Result.UNKNOWN, Optional.empty());
     }
 
-    private void tell(SessionState state) {
+    private void report(SessionState state) {
         events.emit(new SessionEvent.Changed(session.id(), state));
     }
 }

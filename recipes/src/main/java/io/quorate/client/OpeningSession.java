@@ -59,7 +59,7 @@ final class OpeningSession {
         return outcome.isDone() && !outcome.isCompletedExceptionally() ? outcome.join() : null;
     }
 
-    /** Returns whether this can be used, or may turn out to be usable. */
+    /** Returns whether the session can be used, or may turn out to be usable. */
     boolean isUsable() {
         if (!outcome.isDone()) {
             return true;

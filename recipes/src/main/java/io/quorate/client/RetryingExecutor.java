@@ -18,15 +18,15 @@ import org.slf4j.Logger;
  * Runs a client's callbacks on its own threads or on the user's executor.
  *
  * <p>A refused task is a delay: {@link #execute} keeps a task that the executor does not take, be it because a pool is
- * full or because the process can start no more threads, and hands it over again until the executor takes it or the
- * client is closed. State machines can therefore rely on each task.
+ * full or because the process can start no more threads, and submits it again until the executor takes it or the client
+ * is closed. State machines can therefore rely on each task.
  *
  * <p>It also knows which threads run its callbacks: a callback that waits may wait for what only the next callback
  * does.
  */
 final class RetryingExecutor implements CallbackExecutor {
 
-    /** How long to wait before a refused task is handed over again. */
+    /** How long to wait before a refused task is submitted again. */
     static final Duration PAUSE = Duration.ofMillis(100);
 
     /** How many refused tasks are kept; callers have to keep what goes beyond. */
@@ -45,9 +45,9 @@ final class RetryingExecutor implements CallbackExecutor {
     private boolean retrying;
 
     /**
-     * Creates it on top of the executor that runs the tasks.
+     * Wraps the executor that runs the tasks.
      *
-     * @param delays waits before a refused task is handed over again
+     * @param delays waits before a refused task is submitted again
      */
     RetryingExecutor(Executor executor, Delays delays) {
         this.executor = executor;
@@ -63,7 +63,7 @@ final class RetryingExecutor implements CallbackExecutor {
     @Override
     public void execute(Runnable task) {
         Callback callback = new Callback(task);
-        Throwable refusal = handOver(callback);
+        Throwable refusal = submit(callback);
         if (refusal != null) {
             keep(callback, refusal);
         }
@@ -71,7 +71,7 @@ final class RetryingExecutor implements CallbackExecutor {
 
     @Override
     public void executeNow(Runnable task) {
-        Throwable refusal = handOver(new Callback(task));
+        Throwable refusal = submit(new Callback(task));
         if (refusal != null) {
             throw new RejectedExecutionException("the callback executor refused a task: " + refusal, refusal);
         }
@@ -83,7 +83,7 @@ final class RetryingExecutor implements CallbackExecutor {
     }
 
     /** Returns with what the executor refused the callback, or {@code null} if it took it. */
-    private @Nullable Throwable handOver(Callback callback) {
+    private @Nullable Throwable submit(Callback callback) {
         try {
             executor.execute(callback);
             return null;
@@ -138,10 +138,10 @@ final class RetryingExecutor implements CallbackExecutor {
         }
     }
 
-    /** Hands over what was refused, first come first, up to the first callback that is refused again. */
+    /** Submits the refused callbacks, first come first, up to the first callback that is refused again. */
     private void retry() {
         for (Callback next = next(); next != null; next = next()) {
-            if (handOver(next) != null) {
+            if (submit(next) != null) {
                 boolean unused = retryLater();
                 return;
             }

@@ -96,7 +96,7 @@ public interface ScheduledJob extends RecipeHandle {
 
     /**
      * Asks the backend for the state of the job in the whole cluster: its next due time, the run in progress, and the
-     * latest runs. {@link #watch} follows it.
+     * latest runs. {@link #watch} follows it. It also works once this instance of the job is closed.
      *
      * @throws TimeoutExceededException if the backend did not answer within the operation timeout of the client
      * @throws InterruptedException if the thread is interrupted while it waits for the answer

@@ -84,7 +84,8 @@ public interface Candidate extends RecipeHandle {
     Subscription onFailed(Consumer<? super QuorateException> listener);
 
     /**
-     * Returns the leader and the candidates that wait, as one listing of the queue shows them.
+     * Returns the leader and the candidates that wait, as one listing of the queue shows them. It also works once this
+     * candidate is closed.
      *
      * @throws TimeoutExceededException if the backend did not answer within the operation timeout of the client
      * @throws InterruptedException if the thread is interrupted while it waits for the answer

@@ -43,7 +43,8 @@ public interface Leadership extends Lease {
      * asynchronous task or with a latch. The term does not wait for the work.
      *
      * @return completes on that thread. It is cancelled if the request to stop comes before the work begins, or if the
-     *     work throws an exception after that request
+     *     work throws an exception after that request. It fails with {@link io.quorate.SessionClosedException} if the
+     *     client is closed
      */
     CompletableFuture<Void> runOnThread(LeaseTask<? super Leadership> task);
 }

@@ -79,9 +79,9 @@ public final class OrderedTickets<T> {
             removeAt(before);
         }
         // A new ticket is the last one, but a first batch comes in the order of the keys.
-        int place = -1 - Collections.binarySearch(revisions, entry.createRevision());
-        revisions.add(place, entry.createRevision());
-        tickets.add(place, ticket);
+        int index = -1 - Collections.binarySearch(revisions, entry.createRevision());
+        revisions.add(index, entry.createRevision());
+        tickets.add(index, ticket);
         return true;
     }
 
@@ -94,9 +94,9 @@ public final class OrderedTickets<T> {
     }
 
     private void removeAt(long revision) {
-        int place = Collections.binarySearch(revisions, revision);
-        revisions.remove(place);
-        tickets.remove(place);
+        int index = Collections.binarySearch(revisions, revision);
+        revisions.remove(index);
+        tickets.remove(index);
     }
 
     /** Returns the tickets. */

@@ -66,12 +66,7 @@ public final class PersistentWatch {
         this.sessions = new SessionLoop(context, executor, this::connected, this::unavailable);
     }
 
-    /** Connects as {@link #connect()} does, and makes sure that the first batch is not older than this call. */
-    public void connectToLatest() {
-        requireLatest();
-        connect();
-    }
-
+    /** Makes sure that the first batch is not older than the next call of {@link #connect()}. */
     void requireLatest() {
         needsLatest = true;
     }

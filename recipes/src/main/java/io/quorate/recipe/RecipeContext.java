@@ -193,7 +193,10 @@ public interface RecipeContext extends RecipeHost {
     /** Returns the executor for the user's callbacks, which are usually short. */
     CallbackExecutor callbackExecutor();
 
-    /** Returns the executor for the user's long tasks. Each one gets a thread. */
+    /**
+     * Returns the executor for the user's long tasks. Each one gets a thread. Once the client {@linkplain #isClosed()
+     * is closed}, the executor throws {@link SessionClosedException}.
+     */
     Executor taskExecutor();
 
     /**

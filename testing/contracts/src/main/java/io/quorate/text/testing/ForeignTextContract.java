@@ -9,8 +9,11 @@ import io.quorate.config.ConfigWatcher;
 import io.quorate.internal.Printable;
 import io.quorate.testing.RecipeContract;
 import io.quorate.text.testing.HostileCaller.Limits;
+import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Foreign text never reaches a log line or a message as it is, whichever way it takes through the recipes. */
@@ -41,9 +44,15 @@ public abstract class ForeignTextContract extends RecipeContract {
         for (String text : List.of(HostileCaller.TEXT, HostileCaller.NAME)) {
             Quorate client = open("client");
             refuseConfiguration(client, text);
-            HostileCaller caller = new HostileCaller(text);
+            HostileCaller caller = new HostileCaller(text, client);
             caller.callAll(await(client.lock("held-" + HostileCaller.NAME).acquireAsync()));
             caller.callAll(client);
+            Stream.of(Quorate.class.getMethods())
+                    .map(Method::getReturnType)
+                    .filter(type -> type.isInterface() && type.getName().startsWith("io.quorate."))
+                    .distinct()
+                    .sorted(Comparator.comparing(Class::getName))
+                    .forEach(caller::callStatics);
             await(client.closeAsync());
             descriptions.addAll(caller.descriptions());
         }

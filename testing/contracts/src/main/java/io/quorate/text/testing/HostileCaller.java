@@ -2,6 +2,7 @@ package io.quorate.text.testing;
 
 import io.quorate.Key;
 import io.quorate.lease.LeaseTask;
+import io.quorate.recipe.RecipeHost;
 import io.quorate.spi.Session;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
@@ -52,8 +53,12 @@ final class HostileCaller {
 
     private final Set<String> descriptions = ConcurrentHashMap.newKeySet();
 
-    HostileCaller(String text) {
+    /** The client on which recipes are built; without one, a host is a sample that throws. */
+    private final @Nullable RecipeHost host;
+
+    HostileCaller(String text, @Nullable RecipeHost host) {
         this.text = text;
+        this.host = host;
     }
 
     /** Returns the class and the {@code toString()} of each object of Quorate that a call has returned. */
@@ -93,7 +98,22 @@ final class HostileCaller {
                 .filter(method -> Modifier.isPublic(method.getModifiers()) && !Modifier.isStatic(method.getModifiers()))
                 .filter(method -> !blocks(method) && !method.getName().startsWith("close"))
                 .sorted(Comparator.comparing(Method::toString))
-                .forEach(method -> explore(call(method, target), depth + 1));
+                .map(method -> call(method, target))
+                .filter(result -> !target.equals(result))
+                .forEach(result -> explore(result, depth + 1));
+    }
+
+    /** Calls the static methods of a recipe's type, and every method of the builders and handles that they return. */
+    void callStatics(Class<?> type) {
+        Arrays.stream(type.getMethods())
+                .filter(method -> Modifier.isStatic(method.getModifiers()))
+                .sorted(Comparator.comparing(Method::toString))
+                .map(method -> call(method, null))
+                .forEach(result -> {
+                    // Twice, because a builder's setters may come after its build method.
+                    explore(result, 1);
+                    explore(result, 1);
+                });
     }
 
     private void explore(@Nullable Object result, int depth) {
@@ -207,6 +227,9 @@ final class HostileCaller {
                 Executor.class, (Executor) Runnable::run);
         if (known.containsKey(type)) {
             return known.get(type);
+        }
+        if (type == RecipeHost.class && host != null) {
+            return host;
         }
         if (type == Key.class) {
             return Key.of(NAME);

@@ -12,7 +12,7 @@ public final class HostileCalls {
     public static List<String> messages(Stream<Class<?>> types) {
         List<Class<?>> called = types.toList();
         List<HostileCaller> callers =
-                List.of(new HostileCaller(HostileCaller.TEXT), new HostileCaller(HostileCaller.NAME));
+                List.of(new HostileCaller(HostileCaller.TEXT, null), new HostileCaller(HostileCaller.NAME, null));
         try (MessageRecorder recorder = new MessageRecorder()) {
             callers.forEach(caller -> called.forEach(caller::callFactories));
             return Stream.concat(
