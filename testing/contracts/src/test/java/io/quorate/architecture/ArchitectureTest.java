@@ -1,12 +1,24 @@
 package io.quorate.architecture;
 
+import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static io.quorate.architecture.testing.ArchitectureRules.isEntryPoint;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.library.dependencies.SliceRule;
 import io.quorate.Quorate;
 import io.quorate.architecture.testing.ArchitectureContract;
 import io.quorate.architecture.testing.ArchitectureRules;
 import io.quorate.text.testing.PublicTextContract;
+import java.net.URISyntaxException;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 final class ArchitectureTest extends ArchitectureContract implements PublicTextContract {
@@ -19,6 +31,26 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
             // The default of the clock that due times are compared with.
             "io.quorate.job.ScheduledJob");
     private static final Set<String> THREAD_OWNERS = Set.of("io.quorate.client.CallbackThreads");
+
+    /** The code that all recipes share. Every other package is a recipe, so a new one needs no change here. */
+    private static final DescribedPredicate<JavaClass> SHARED = resideInAnyPackage(
+            "io.quorate",
+            "io.quorate.spi",
+            "io.quorate.recipe",
+            "io.quorate.lease",
+            "io.quorate.client",
+            "io.quorate.internal");
+
+    private static final DescribedPredicate<JavaClass> RECIPES =
+            resideInAnyPackage("io.quorate..").and(not(SHARED)).as("belong to a recipe");
+
+    /** The recipes that build on another one. */
+    private static final Map<String, String> BUILDS_ON = Map.of(
+            "breaker", "config",
+            "config", "value",
+            "discovery", "group",
+            "job", "leader",
+            "shard", "leader");
 
     @Override
     protected Class<?> mainClass() {
@@ -43,6 +75,58 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
     @Test
     void backendInterfaceKnowsNoRecipe() {
         check(ArchitectureRules.backendsKnowNoRecipe("io.quorate.spi.."));
+    }
+
+    @Test
+    void sharedCodeKnowsNoRecipe() {
+        check(
+                noClasses()
+                        .that(SHARED.and(not(isEntryPoint())))
+                        .should()
+                        .dependOnClassesThat(RECIPES)
+                        .because(
+                                "a new recipe changes only Quorate and Admin: let the recipe pass in what the shared code needs"));
+    }
+
+    @Test
+    void onlyTheEntryPointsKnowAllRecipes() {
+        SliceRule rule = slices().matching("io.quorate.(*)..")
+                .should()
+                .notDependOnEachOther()
+                .ignoreDependency(alwaysTrue(), SHARED)
+                .ignoreDependency(SHARED, alwaysTrue());
+        for (Map.Entry<String, String> pair : BUILDS_ON.entrySet()) {
+            rule = rule.ignoreDependency(
+                    resideInAnyPackage("io.quorate." + pair.getKey() + ".."),
+                    resideInAnyPackage("io.quorate." + pair.getValue()));
+        }
+        check(
+                rule.because(
+                        "each recipe can be read alone: use io.quorate.recipe and io.quorate.lease, or add a line to BUILDS_ON"));
+    }
+
+    @Test
+    void nothingButTheEntryPointsKnowsTheClient() {
+        DescribedPredicate<JavaClass> client = resideInAnyPackage("io.quorate.client");
+        check(noClasses()
+                .that(not(isEntryPoint().or(client)))
+                .should()
+                .dependOnClassesThat(isEntryPoint().or(client))
+                .because("Quorate and Admin know all recipes: take a RecipeHost"));
+    }
+
+    /** A recipe of a user has the same means as ours, apart from the text helpers. */
+    @Test
+    void recipesUseOnlyExportedTypes() throws URISyntaxException {
+        Set<String> exported = exportedTypes().map(Class::getName).collect(Collectors.toSet());
+        DescribedPredicate<JavaClass> hidden = describe(
+                "are not exported",
+                type -> !exported.contains(type.getBaseComponentType().getName()));
+        check(noClasses()
+                .that(RECIPES)
+                .should()
+                .dependOnClassesThat(SHARED.and(hidden).and(not(resideInAnyPackage("io.quorate.internal"))))
+                .because("users must be able to write the same recipe: export the type, or use io.quorate.recipe"));
     }
 
     /** Jackson is optional: without it every class but the codecs must load. */

@@ -92,6 +92,11 @@ public abstract class ArchitectureContract {
     }
 
     @Test
+    void packagesFormNoCycle() {
+        check(ArchitectureRules.packagesFormNoCycle());
+    }
+
+    @Test
     void timeIsInjected() {
         check(ArchitectureRules.clocksAreInjected(clockReaders()));
     }
@@ -194,9 +199,14 @@ public abstract class ArchitectureContract {
     public final Stream<Class<?>> exportedTypes() throws URISyntaxException {
         Set<String> exported = exportedPackages();
         return mainClasses.stream()
-                .filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC))
+                .filter(ArchitectureContract::isPublic)
                 .filter(type -> exported.contains(type.getPackageName()))
                 .map(JavaClass::reflect);
+    }
+
+    private static boolean isPublic(JavaClass type) {
+        return type.getModifiers().contains(JavaModifier.PUBLIC)
+                && type.getEnclosingClass().map(ArchitectureContract::isPublic).orElse(true);
     }
 
     /** Returns the packages that every module may use: those that the descriptor exports, or all if there is none. */

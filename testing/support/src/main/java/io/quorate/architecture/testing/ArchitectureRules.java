@@ -1,12 +1,15 @@
 package io.quorate.architecture.testing;
 
+import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.AccessTarget;
@@ -88,41 +91,40 @@ public final class ArchitectureRules {
         return classes()
                 .that(not(isModuleDescriptor()))
                 .should()
-                .onlyDependOnClassesThat(
-                        JavaClass.Predicates.resideInAnyPackage(packages).or(isPrimitive()))
+                .onlyDependOnClassesThat(resideInAnyPackage(packages).or(isPrimitive()))
                 .because("a library brings its dependencies to all its users:"
                         + " use the JDK, or write a decision down before the build file changes");
     }
 
     /**
-     * Returns the rule that classes of a package know keys, commits and exceptions, but neither recipes nor the client.
+     * Returns the rule that a backend uses, of this project, only its own packages and those for backends: keys,
+     * commits and exceptions, the backend interface, and the text helpers.
      */
-    public static ArchRule backendsKnowNoRecipe(String thePackage) {
+    public static ArchRule backendsKnowNoRecipe(String ownPackages) {
+        DescribedPredicate<JavaClass> forBackends = resideInAnyPackage(
+                        ownPackages, "io.quorate", "io.quorate.spi", "io.quorate.internal")
+                .and(not(isEntryPoint()));
         return noClasses()
                 .that()
-                .resideInAPackage(thePackage)
+                .resideInAPackage(ownPackages)
                 .should()
-                .dependOnClassesThat(isRecipe())
+                .dependOnClassesThat(resideInAnyPackage("io.quorate..").and(not(forBackends)))
                 .because("recipes use backends, never the other way round: move what both need into io.quorate.spi");
     }
 
-    private static DescribedPredicate<JavaClass> isRecipe() {
-        return JavaClass.Predicates.resideInAnyPackage(
-                        "io.quorate.barrier..",
-                        "io.quorate.breaker..",
-                        "io.quorate.config..",
-                        "io.quorate.discovery..",
-                        "io.quorate.group..",
-                        "io.quorate.client..",
-                        "io.quorate.job..",
-                        "io.quorate.recipe..",
-                        "io.quorate.leader..",
-                        "io.quorate.lease..",
-                        "io.quorate.lock..",
-                        "io.quorate.queue..",
-                        "io.quorate.shard..",
-                        "io.quorate.value..")
-                .or(isOneOf(Set.of("io.quorate.Quorate", "io.quorate.Quorate$Builder", "io.quorate.Admin")));
+    /** Returns the rule that packages form no cycle, apart from what the entry points use. */
+    public static ArchRule packagesFormNoCycle() {
+        return slices().matching("io.(**)")
+                .should()
+                .beFreeOfCycles()
+                .ignoreDependency(isEntryPoint(), alwaysTrue())
+                .because(
+                        "packages in a cycle can only be read together: move what both need below them, or pass it in");
+    }
+
+    /** Returns the condition that a class is {@code Quorate} or {@code Admin}, or is nested in one of them. */
+    public static DescribedPredicate<JavaClass> isEntryPoint() {
+        return isOneOf(List.of("io.quorate.Quorate", "io.quorate.Admin"));
     }
 
     /** Returns the rule that only the named classes read a clock or sleep. */
