@@ -8,6 +8,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
     private static final Set<String> ALLOWED_PACKAGES = Set.of(
             "io.quorate",
             "io.quorate.spi..",
+            "io.quorate.internal",
             "io.quorate.remote..",
             "com.google.common..",
             "org.apache.curator..",

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.Admin;
 import io.quorate.Bytes;
 import io.quorate.Commit;
+import io.quorate.Guard;
 import io.quorate.Key;
 import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
@@ -39,7 +40,6 @@ import io.quorate.recipes.testing.Handle.Setup;
 import io.quorate.recipes.testing.SampleCalls.Limits;
 import io.quorate.shard.Shard;
 import io.quorate.shard.ShardOwner;
-import io.quorate.spi.testing.Fault;
 import io.quorate.value.AtomicValue;
 import io.quorate.value.DistributedAtomicLong;
 import io.quorate.value.IdGenerator;
@@ -280,7 +280,7 @@ final class HandleTable {
         return row(type, create)
                 .reads("token", "isHeld", "remaining", "guard", "onLost")
                 .failsWith(OwnershipLostException.class, "ensureHeld")
-                .onEvent((lease, listener) -> lease.onLost(cause -> listener.run()), (lease, setup) -> expire(setup));
+                .onEvent((lease, listener) -> lease.onLost(cause -> listener.run()), HandleTable::evict);
     }
 
     private static <T extends LockLease> Handle<T> lockLease(Class<T> type, Function<Quorate, Acquirable<T>> lock) {
@@ -316,9 +316,19 @@ final class HandleTable {
 
     // ---- the steps that lead to a handle
 
-    private static void expire(Setup setup) {
-        setup.fixture().require(Fault.EXPIRE);
-        setup.fixture().expire(setup.await(setup.client().session()));
+    private static void evict(Lease lease, Setup setup) {
+        Key ticket = ticketsIn(lease.guard()).findFirst().orElseThrow();
+        setup.await(setup.other().commitAsync(Commit.builder().delete(ticket).build()));
+    }
+
+    private static Stream<Key> ticketsIn(Guard guard) {
+        if (guard instanceof Guard.AllOf all) {
+            return all.parts().stream().flatMap(HandleTable::ticketsIn);
+        }
+        if (guard instanceof Guard.Unchanged unchanged) {
+            return Stream.of(unchanged.key());
+        }
+        return guard instanceof Guard.HeldBy held ? Stream.of(held.key()) : Stream.empty();
     }
 
     private static CompletableFuture<Boolean> untilStopped(Leadership leadership) {

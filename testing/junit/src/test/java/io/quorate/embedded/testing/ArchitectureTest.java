@@ -13,6 +13,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
                 // The first start takes a lock, as most test suites do.
                 "io.quorate.lock",
                 "io.quorate.spi..",
+                "io.quorate.internal",
                 "io.quorate.embedded..",
                 "org.slf4j",
                 "org.jspecify.annotations",
