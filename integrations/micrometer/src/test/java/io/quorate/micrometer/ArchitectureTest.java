@@ -11,8 +11,10 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
         return Set.of(
                 "io.quorate",
                 "io.quorate.breaker",
+                "io.quorate.config",
                 "io.quorate.embedded",
                 "io.quorate.job",
+                "io.quorate.leader",
                 "io.quorate.lease",
                 "io.quorate.micrometer",
                 "io.quorate.spi",

@@ -11,6 +11,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
         return Set.of(
                 "io.quorate",
                 // The first start takes a lock, as most test suites do.
+                "io.quorate.lease",
                 "io.quorate.lock",
                 "io.quorate.spi..",
                 "io.quorate.internal",
