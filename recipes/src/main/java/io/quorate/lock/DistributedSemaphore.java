@@ -70,6 +70,7 @@ public interface DistributedSemaphore extends Acquirable<LockLease>, Contended {
      *
      * @throws InterruptedException if the thread is interrupted while it waits for the answer
      * @throws TimeoutExceededException if the backend did not answer within the operation timeout of the client
+     * @throws IllegalStateException if the stored value is not a number; {@link #setPermits} replaces it
      */
     int permits() throws InterruptedException;
 

@@ -55,16 +55,16 @@ final class QueueSemaphore extends WaitQueue implements DistributedSemaphore {
 
     @Override
     public int permits() throws InterruptedException {
-        return context.await("reading the permits of " + this, this::reading);
+        return permits(context.await("reading the permits of " + this, this::reading));
     }
 
     @Override
     public CompletableFuture<Integer> permitsAsync() {
-        return context.onCallbackExecutor(reading());
+        return context.onCallbackExecutor(reading().thenApply(this::permits));
     }
 
-    private CompletableFuture<Integer> reading() {
-        return context.call(session -> session.get(permitsKey, Read.LATEST).thenApply(this::permits));
+    private CompletableFuture<Optional<Entry>> reading() {
+        return context.call(session -> session.get(permitsKey, Read.LATEST));
     }
 
     private int permits(Optional<Entry> found) {
@@ -77,16 +77,16 @@ final class QueueSemaphore extends WaitQueue implements DistributedSemaphore {
 
     @Override
     public int availablePermits() throws InterruptedException {
-        return context.await("counting the free permits of " + this, () -> free(reading(), context.call(this::list)));
+        return context.await("counting the free permits of " + this, this::counting);
     }
 
     @Override
     public CompletableFuture<Integer> availablePermitsAsync() {
-        return context.onCallbackExecutor(free(reading(), context.call(this::list)));
+        return context.onCallbackExecutor(counting());
     }
 
-    private static CompletableFuture<Integer> free(CompletableFuture<Integer> all, CompletableFuture<QueueView> queue) {
-        return all.thenCombine(queue, QueueSemaphore::free);
+    private CompletableFuture<Integer> counting() {
+        return reading().thenCombine(context.call(this::list), (found, queue) -> free(permits(found), queue));
     }
 
     /**

@@ -1,0 +1,96 @@
+package io.quorate.lock;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.OwnershipLostException;
+import io.quorate.Quorate;
+import io.quorate.lease.Lease;
+import io.quorate.lease.LockLease;
+import io.quorate.lock.DistributedReadWriteLock.WriteLease;
+import io.quorate.recipe.ModelClients;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The lease of a writer, before and after its downgrade. */
+final class WriteLeaseTest extends ModelClients {
+
+    private static final String NAME = "orders";
+
+    private final List<String> notified = new ArrayList<>();
+
+    @Test
+    void writerLearnsOfARequestAndOfItsLoss() throws InterruptedException {
+        Quorate client = open("a");
+        DistributedReadWriteLock lock = client.readWriteLock(NAME);
+        WriteLease writer = lock.writeLock().acquire();
+        follow("writer", writer);
+        writer.onLost(cause -> notified.add("closed")).close();
+        writer.onRevokeRequested(request -> notified.add("closed")).close();
+        assertThat(writer.state()).isEqualTo(Lease.State.HELD);
+        assertThat(writer.remaining()).isPositive();
+
+        revokeAndEvict(client, lock);
+
+        assertThat(notified).containsExactly("writer is asked", "writer: ENTRY_DELETED");
+        assertThat(writer.isHeld()).isFalse();
+        assertThatThrownBy(writer::ensureHeld).hasMessageContaining("read-write lock 'orders'");
+    }
+
+    @Test
+    void downgradedWriterIsReleasedAndNoLongerAffectsTheReader() throws InterruptedException {
+        Quorate client = open("a");
+        DistributedReadWriteLock lock = client.readWriteLock(NAME);
+        WriteLease writer = lock.writeLock().acquire();
+        follow("writer", writer);
+
+        LockLease reader = writer.downgrade();
+        follow("reader", reader);
+        writer.close();
+        await(writer.closeAsync());
+
+        assertThat(reader.isHeld()).isTrue();
+        assertThat(writer.state()).isEqualTo(Lease.State.RELEASED);
+        assertThat(writer.remaining()).isZero();
+        assertThatThrownBy(writer::ensureHeld).hasMessageContaining("turned into a lease for reading");
+        assertThatThrownBy(writer::downgrade).isInstanceOf(OwnershipLostException.class);
+        revokeAndEvict(client, lock);
+        assertThat(notified).containsExactly("reader is asked", "reader: ENTRY_DELETED");
+    }
+
+    @Test
+    void closeAndAnInterruptedDowngradeReleaseTheLock() throws InterruptedException {
+        DistributedReadWriteLock lock = open("a").readWriteLock(NAME);
+        lock.writeLock().acquire().close();
+        WriteLease writer = lock.writeLock().acquire(MINUTE);
+
+        Thread.currentThread().interrupt();
+        assertThatThrownBy(writer::downgrade).isInstanceOf(InterruptedException.class);
+
+        assertThat(lock.writeLock().acquire(MINUTE).token()).isGreaterThan(writer.token());
+    }
+
+    @Test
+    void refusedDowngradeFailsAndReleasesTheLock() throws InterruptedException {
+        WriteLease writer = openAltered().readWriteLock(NAME).writeLock().acquire();
+        refuse("commit");
+
+        assertThatThrownBy(writer::downgrade).hasMessageContaining("refused by the test");
+
+        assertThat(open("b").readWriteLock(NAME).writeLock().acquire(MINUTE).token())
+                .isGreaterThan(writer.token());
+    }
+
+    private void follow(String who, LockLease lease) {
+        lease.onRevokeRequested(request -> notified.add(who + " is asked"));
+        lease.onLost(cause -> notified.add(who + ": " + cause));
+    }
+
+    private void revokeAndEvict(Quorate client, DistributedReadWriteLock lock) throws InterruptedException {
+        assertThat(lock.requestRevocation("maintenance")).isOne();
+        settle();
+        await(client.admin().evict(lock.view().holder().orElseThrow()));
+        settle();
+    }
+}
