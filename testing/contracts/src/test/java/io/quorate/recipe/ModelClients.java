@@ -50,13 +50,17 @@ public abstract class ModelClients extends RecipeContract {
     }
 
     protected final Quorate openAltered() {
+        return openAltered(UnaryOperator.identity());
+    }
+
+    protected final Quorate openAltered(UnaryOperator<Quorate.Builder> change) {
         AlteredBackend.Alteration alteration = (operation, call) -> {
             operations.add(operation);
             return altered.getOrDefault(operation, UnaryOperator.identity())
                     .apply(call)
                     .get();
         };
-        return open(AlteredBackend.of(fixture().backend(), alteration), options("altered"));
+        return open(AlteredBackend.of(fixture().backend(), alteration), change.apply(options("altered")));
     }
 
     /** Makes an operation that returns a future fail, until the test removes it from {@link #altered}. */

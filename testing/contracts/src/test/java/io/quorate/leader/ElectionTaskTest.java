@@ -1,0 +1,126 @@
+package io.quorate.leader;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.TimeoutExceededException;
+import io.quorate.recipe.ModelClients;
+import io.quorate.recipe.RecipeState;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** The end of an election's task: the pauses that follow it, and the time that closing gives it. */
+final class ElectionTaskTest extends ModelClients {
+
+    private final List<Leadership> terms = new ArrayList<>();
+    private final CompletableFuture<Boolean> end = new CompletableFuture<>();
+
+    /** Its task ignores the request to stop, and ends with {@link #end}. */
+    private final LeaderElection.Builder builder = LeaderElection.builder("billing")
+            .asyncTask(term -> {
+                terms.add(term);
+                return end;
+            });
+
+    @Test
+    void pausesGrowWithFailuresAndASuccessResetsThem() {
+        List<Long> starts = new ArrayList<>();
+        builder.retryDelay(Duration.ofSeconds(1), MINUTE).asyncTask(term -> {
+            starts.add(time().ticker().nanos());
+            return starts.size() == 4
+                    ? CompletableFuture.completedFuture(true)
+                    : CompletableFuture.failedFuture(refusal());
+        });
+
+        builder.build(open("a")).start();
+        eventually(() -> starts.size() == 7, "the task runs again and again");
+
+        assertThat(IntStream.range(1, 7)
+                        .mapToObj(i -> Duration.ofNanos(starts.get(i) - starts.get(i - 1))
+                                .toSeconds()))
+                .containsExactly(1L, 2L, 4L, 1L, 1L, 2L);
+    }
+
+    @Test
+    void finishOnCloseLetsATaskEndByItself() {
+        LeaderElection election = leading(builder.finishOnClose(true));
+
+        CompletableFuture<Boolean> inTime = election.stopAsync();
+        time().advance(Duration.ofSeconds(9));
+        assertThat(terms.get(0).shouldStop()).isFalse();
+        end.complete(true);
+
+        assertThat(await(inTime)).isTrue();
+        assertThat(election.lastFailure()).isEmpty();
+    }
+
+    @Test
+    void finishOnCloseStopsATaskAndAbandonsItASecondLater() {
+        LeaderElection election = leading(builder.finishOnClose(true));
+
+        CompletableFuture<Boolean> inTime = election.stopAsync();
+        time().advance(Duration.ofMillis(10_900));
+        assertThat(terms.get(0).shouldStop()).isTrue();
+        assertThat(terms.get(0).isHeld()).isTrue();
+        time().advance(Duration.ofMillis(200));
+
+        assertThat(inTime).isCompletedWithValue(false);
+        assertThat(election.lastFailure()).containsInstanceOf(TimeoutExceededException.class);
+    }
+
+    @Test
+    void closeWaitsForTheTask() {
+        LeaderElection election = leading(builder);
+        time().after(Duration.ofSeconds(3), () -> end.cancel(false));
+
+        election.close();
+
+        assertThat(end).isDone();
+        assertThat(election.state()).isEqualTo(RecipeState.CLOSED);
+    }
+
+    @Test
+    void cancelledTaskHasFailedUnlessItWasAskedToStop() {
+        LeaderElection election = leading(builder.requeue(LeaderElection.Requeue.UNTIL_FAILURE));
+        terms.get(0).stepDown();
+        settle();
+
+        end.cancel(false);
+        time().advance(MINUTE);
+
+        assertThat(terms).as("the second task is cancelled from its start").hasSize(2);
+        assertThat(election.state()).isEqualTo(RecipeState.FAILED);
+        assertThat(election.lastFailure()).containsInstanceOf(CancellationException.class);
+    }
+
+    @Test
+    void forwardedTermStopsWithItsTermAndRunsNoLaterTask() {
+        leading(builder);
+        Leadership view = new ForwardingLeadership("the view", terms.get(0)) {};
+        List<String> notified = new ArrayList<>();
+        view.onStop(() -> notified.add("stop"));
+        view.onStop(() -> notified.add("closed")).close();
+        view.onLost(cause -> notified.add("closed")).close();
+        assertThat(view.shouldStop()).isFalse();
+
+        view.stepDown();
+        settle();
+
+        assertThat(view.shouldStop()).isTrue();
+        assertThat(notified).containsExactly("stop");
+        assertThatThrownBy(view.runOnThread(term -> notified.add("task"))::join)
+                .isInstanceOf(CancellationException.class);
+    }
+
+    private LeaderElection leading(LeaderElection.Builder settings) {
+        LeaderElection election = settings.build(open("a"));
+        election.start();
+        eventually(() -> !terms.isEmpty(), "the task runs");
+        return election;
+    }
+}

@@ -1,0 +1,138 @@
+package io.quorate.lease;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.entry;
+
+import io.quorate.OwnershipLostException;
+import io.quorate.Quorate;
+import io.quorate.Subscription;
+import io.quorate.TimeoutExceededException;
+import io.quorate.Watcher;
+import io.quorate.lock.DistributedLock;
+import io.quorate.lock.DistributedSemaphore;
+import io.quorate.recipe.ModelClients;
+import io.quorate.spi.Session;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** The blocking forms of acquiring, and the leases that they return. */
+final class AcquirableTest extends ModelClients {
+
+    private static final String NAME = "orders";
+    private static final Duration SECOND = Duration.ofSeconds(1);
+
+    @Test
+    void runAndCallHoldTheLockOnlyDuringTheirTask() throws InterruptedException {
+        DistributedLock lock = open("a").lock(NAME);
+        List<LockLease> leases = new ArrayList<>();
+
+        lock.run(MINUTE, leases::add);
+        assertThat(lock.<Boolean>call(MINUTE, lease -> leases.add(lease) && lease.isHeld()))
+                .isTrue();
+
+        assertThat(leases).extracting(Lease::state).containsExactly(Lease.State.RELEASED, Lease.State.RELEASED);
+    }
+
+    @Test
+    void timeoutSaysWhatWasInTheWay() throws InterruptedException {
+        Quorate client = open("a");
+        DistributedLock lock = client.lock(NAME);
+        LockLease other = open("b").lock(NAME).acquire();
+        assertTimesOut(lock, "others hold it");
+        other.close();
+        LockLease own = lock.acquire();
+        assertTimesOut(lock, "not re-entrant");
+        own.close();
+        settle();
+
+        Session session = session(client);
+        fixture().hang(session);
+        assertTimesOut(lock, "did not answer");
+        fixture().cut(session);
+        assertTimesOut(lock, "connection to the backend is lost");
+        fixture().restore(session);
+    }
+
+    @Test
+    void leaseRefusesWorkThatOutlastsItsProof() throws InterruptedException {
+        Quorate client = open("a");
+
+        for (LockLease lease : List.of(
+                client.lock(NAME).acquire(), client.multiLock(List.of("x", "y")).acquire())) {
+            Duration proven = lease.remaining();
+            assertThat(proven).isPositive().isLessThanOrEqualTo(fixture().sessionTimeout());
+            lease.ensureHeld(proven);
+            assertThatThrownBy(() -> lease.ensureHeld(proven.plusNanos(1))).isInstanceOf(OwnershipLostException.class);
+            assertThatIllegalArgumentException().isThrownBy(() -> lease.ensureHeld(SECOND.negated()));
+            assertThat(lease.toString()).endsWith("(token " + lease.token() + ", HELD)");
+
+            lease.close();
+            assertThat(lease.remaining()).isZero();
+            assertThatThrownBy(() -> lease.ensureHeld(Duration.ZERO)).hasMessageContaining("it was released");
+        }
+    }
+
+    @Test
+    void closedListenersOfAMultiLockReceiveNothing() throws InterruptedException {
+        Quorate client = open("a");
+        LockLease lease = client.multiLock(List.of("x", "y")).acquire();
+        List<Object> notified = new ArrayList<>();
+        lease.onLost(notified::add).close();
+        Subscription requests = lease.onRevokeRequested(notified::add);
+        settle();
+        int watches = fixture().audit().watches();
+
+        requests.close();
+        assertThat(client.lock("y").requestRevocation("x".repeat(Contended.MAX_REASON)))
+                .isOne();
+        settle();
+        assertThat(fixture().audit().watches()).isEqualTo(watches - 2);
+        await(client.admin().evict(client.lock("y").view().holder().orElseThrow()));
+        settle();
+
+        assertThat(lease.state()).isEqualTo(Lease.State.LOST);
+        assertThat(notified).isEmpty();
+    }
+
+    @Test
+    void watcherOfAllSemaphoresFollowsTheirTicketsAndPermits() throws InterruptedException {
+        Quorate client = open("a");
+        Quorate tool = open("tool");
+        Watcher<SortedMap<String, QueueView>> all = DistributedSemaphore.watchAll(tool);
+        DistributedSemaphore exports = client.semaphore("eu/exports");
+        LockLease imports = client.semaphore("imports").acquire();
+        exports.acquire();
+        CompletableFuture<LockLease> waiter = exports.acquireAsync();
+        settle();
+        assertThat(all.current())
+                .containsOnly(
+                        entry("eu/exports", exports.view()),
+                        entry("imports", client.semaphore("imports").view()));
+
+        exports.setPermits(2);
+        await(waiter);
+        settle();
+        assertThat(all.current()).containsEntry("eu/exports", exports.view());
+
+        Session session = session(tool);
+        fixture().cut(session);
+        imports.close();
+        settle();
+        fixture().expire(session);
+        fixture().restore(session);
+        time().advance(MINUTE);
+        assertThat(all.current()).containsOnly(entry("eu/exports", exports.view()));
+    }
+
+    private static void assertTimesOut(DistributedLock lock, String reason) {
+        assertThatThrownBy(() -> lock.acquire(SECOND))
+                .isInstanceOf(TimeoutExceededException.class)
+                .hasMessageContainingAll("acquiring lock 'orders'", reason);
+    }
+}

@@ -1,0 +1,77 @@
+package io.quorate.lease;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.Quorate;
+import io.quorate.lease.Lease.LossCause;
+import io.quorate.lock.DistributedLock;
+import io.quorate.recipe.ModelClients;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** The events that the client's listener receives from a lock. */
+final class LockEventTest extends ModelClients {
+
+    private static final String NAME = "orders/42";
+
+    private final List<LockEvent> events = new ArrayList<>();
+
+    @Test
+    void listenerLearnsHowLongALockWasAwaitedAndHeld() throws InterruptedException {
+        LockLease other = open("a").lock(NAME).acquire();
+        DistributedLock lock = openObserved().lock(NAME);
+        time().advance(MINUTE);
+        time().after(Duration.ofSeconds(5), other::close);
+
+        assertThat(lock.tryAcquire(Duration.ofSeconds(2))).isEmpty();
+        LockLease lease = lock.acquire();
+        time().advance(Duration.ofSeconds(7));
+        lease.close();
+        settle();
+
+        assertThat(events)
+                .hasSize(3)
+                .allMatch(event -> event.isFrequent() && event.family().equals("orders"));
+        assertThat(((LockEvent.NotAcquired) events.get(0)).waited()).isEqualTo(Duration.ofSeconds(2));
+        assertThat(((LockEvent.Acquired) events.get(1)).waited())
+                .isBetween(Duration.ofSeconds(3), Duration.ofMillis(3100));
+        assertThat(events.get(2)).isEqualTo(new LockEvent.Released("orders", lease.token(), Duration.ofSeconds(7)));
+    }
+
+    @Test
+    void listenerLearnsOfTheWaitersAndOfALoss() throws InterruptedException {
+        Quorate client = openObserved();
+        DistributedLock lock = client.lock(NAME);
+        LockLease first = lock.acquire();
+        List<CompletableFuture<LockLease>> waiters =
+                List.of(lock.acquireAsync(), lock.acquireAsync(), lock.acquireAsync());
+        settle();
+
+        await(client.admin().evict(lock.view().holder().orElseThrow()));
+        LockLease second = await(waiters.get(0));
+        settle();
+
+        assertThat(events)
+                .satisfiesExactly(
+                        event ->
+                                assertThat(event).extracting("token", "waiters").containsExactly(first.token(), 0),
+                        event -> assertThat(event)
+                                .extracting("token", "cause")
+                                .containsExactly(first.token(), LossCause.ENTRY_DELETED),
+                        event ->
+                                assertThat(event).extracting("token", "waiters").containsExactly(second.token(), 2));
+    }
+
+    private Quorate openObserved() {
+        return open(
+                "observed",
+                options -> options.listener(event -> {
+                    if (event instanceof LockEvent ofLock) {
+                        events.add(ofLock);
+                    }
+                }));
+    }
+}
