@@ -13,6 +13,7 @@ import io.quorate.lease.Contender;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.recipe.ModelClients;
 import io.quorate.recipe.RecipeState;
+import io.quorate.spi.Session;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -117,7 +118,59 @@ final class CandidateTest extends ModelClients {
         }
         assertThatIllegalArgumentException().isThrownBy(() -> builder.retryDelay(Duration.ZERO, second));
         assertThatIllegalArgumentException().isThrownBy(() -> builder.retryDelay(second, second.minusNanos(1)));
+        builder.task(term -> {}).stopGrace(fixture().sessionTimeout().dividedBy(4));
+        assertThatIllegalArgumentException().isThrownBy(() -> builder.build(open("a")));
         assertThatIllegalArgumentException().isThrownBy(() -> builder.closeTimeout(second.negated()));
+    }
+
+    @Test
+    void closeAsyncCompletesOnlyWhenTheTicketIsGone() {
+        Quorate client = open("a");
+        LeaderLatch latch = started(client.leaderLatch(NAME));
+        Leadership term = await(latch.awaitAsync());
+        Session session = session(client);
+        fixture().cut(session);
+
+        CompletableFuture<Void> closed = latch.closeAsync();
+        settle();
+
+        assertThat(term.isHeld()).isFalse();
+        assertThat(closed).isNotDone();
+        fixture().restore(session);
+        await(closed);
+    }
+
+    @Test
+    void anotherThreadMayAddAListenerAfterATerm() {
+        LeaderLatch latch = started(open("a").leaderLatch(NAME));
+        Leadership first = await(latch.awaitAsync());
+        latch.onElected(term -> {});
+        started(open("b").leaderLatch(NAME));
+        settle();
+        first.stepDown();
+        settle();
+
+        assertThat(CompletableFuture.runAsync(() -> latch.onElected(term -> {}), task -> new Thread(task).start()))
+                .succeedsWithin(MINUTE);
+    }
+
+    @Test
+    void watcherReportsEachLeaderButNoWaiter() {
+        List<String> leaders = new ArrayList<>();
+        LeaderLatch first = started(open("a").leaderLatch(NAME));
+        settle();
+        open("c")
+                .watchLeader(NAME)
+                .onChange(change ->
+                        leaders.add(change.after().map(Contender::owner).orElse("none")));
+        settle();
+        started(open("b").leaderLatch(NAME));
+        settle();
+
+        first.close();
+        settle();
+
+        assertThat(leaders).containsExactly("a", "b");
     }
 
     private Quorate.Builder observed(Quorate.Builder options) {

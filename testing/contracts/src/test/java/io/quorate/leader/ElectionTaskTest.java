@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.TimeoutExceededException;
+import io.quorate.client.TestContext;
 import io.quorate.recipe.ModelClients;
+import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeState;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -115,6 +117,41 @@ final class ElectionTaskTest extends ModelClients {
         assertThat(notified).containsExactly("stop");
         assertThatThrownBy(view.runOnThread(term -> notified.add("task"))::join)
                 .isInstanceOf(CancellationException.class);
+    }
+
+    @Test
+    void blockingTaskThatClosesItsElectionIsInterrupted() {
+        List<Runnable> workers = new ArrayList<>();
+        RecipeContext client = TestContext.on(
+                fixture().backend(), fixture().options("a"), time().newEventLoop("callbacks"), workers::add);
+        CompletableFuture<LeaderElection> own = new CompletableFuture<>();
+        LeaderElection election = builder.task(term -> {
+                    own.join().close();
+                    end.complete(Thread.currentThread().isInterrupted() && term.isHeld());
+                })
+                .build(client);
+        own.complete(election);
+        election.start();
+        eventually(() -> !workers.isEmpty(), "the task waits for a thread");
+
+        workers.get(0).run();
+
+        assertThat(end).as("close() did not wait for its own caller").isCompletedWithValue(true);
+        assertThat(await(election.stopAsync())).isTrue();
+        await(TestContext.close(client));
+    }
+
+    @Test
+    void closeBetweenTwoTermsForgetsTheLastFailure() {
+        LeaderElection election = leading(builder.retryDelay(MINUTE, MINUTE));
+        end.completeExceptionally(refusal());
+        settle();
+        assertThat(terms.get(0).shouldStop()).isTrue();
+        assertThat(election.lastFailure()).isPresent();
+
+        election.close();
+
+        assertThat(election.lastFailure()).isEmpty();
     }
 
     private LeaderElection leading(LeaderElection.Builder settings) {

@@ -30,6 +30,8 @@ final class TaskThreadsTest extends ModelClients {
         assertThat(Thread.interrupted()).isFalse();
         assertThat(seen).containsExactly(true, true);
         assertThat(threads.isCurrent()).isFalse();
+        assertThat(CompletableFuture.runAsync(threads::stop, task -> new Thread(task).start()))
+                .succeedsWithin(MINUTE);
         assertThat(result).isCompleted();
     }
 
