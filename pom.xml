@@ -76,7 +76,8 @@
     <!-- Tests cause failures on purpose, so loggers are off; -Dtest.log=debug turns them on. A test that reads a log names its logger in the
          simplelogger.properties of its module's test resources. -->
     <test.log>off</test.log>
-    <test.progress>false</test.progress>
+    <!-- A quick run prints no line for a class that passes, and tests one version of each framework. -->
+    <test.quick>true</test.quick>
     <!-- The output of each test class goes to target/surefire-reports. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- The tag of the contract tests that this module's backends cannot run, and would skip. -->
@@ -401,8 +402,9 @@
             <trimStackTrace>false</trimStackTrace>
             <argLine>${test.jvm}</argLine>
             <forkCount>2</forkCount>
-            <!-- Outside the gate, a class that passes prints no line. -->
-            <printSummary>${test.progress}</printSummary>
+            <statelessTestsetInfoReporter>
+              <disable>${test.quick}</disable>
+            </statelessTestsetInfoReporter>
             <excludedGroups>${test.excluded}</excludedGroups>
             <!-- A test that hangs is to fail with the place where it is, not to stop the build: none takes a third of these times. -->
             <forkedProcessTimeoutInSeconds>2400</forkedProcessTimeoutInSeconds>
@@ -553,7 +555,7 @@
       </activation>
       <properties>
         <test.excluded />
-        <test.progress>true</test.progress>
+        <test.quick>false</test.quick>
       </properties>
     </profile>
     <profile>

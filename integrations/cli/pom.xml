@@ -154,6 +154,11 @@
           <artifactId>quorate-testing</artifactId>
           <scope>test</scope>
         </dependency>
+        <dependency>
+          <groupId>io.quorate</groupId>
+          <artifactId>quorate-test-support</artifactId>
+          <scope>test</scope>
+        </dependency>
       </dependencies>
     </profile>
   </profiles>

@@ -71,6 +71,7 @@
               <goal>test</goal>
             </goals>
             <configuration>
+              <skip>${test.quick}</skip>
               <test>QuorateLockProviderTest</test>
               <reportNameSuffix>${shedlock.oldest}</reportNameSuffix>
               <classpathDependencyExcludes>

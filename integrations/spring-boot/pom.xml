@@ -205,6 +205,7 @@
               <goal>test</goal>
             </goals>
             <configuration>
+              <skip>${test.quick}</skip>
               <reportNameSuffix>spring-boot-${spring-boot.version}</reportNameSuffix>
               <excludes>
                 <exclude>**/ArchitectureTest.java</exclude>

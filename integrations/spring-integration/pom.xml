@@ -52,6 +52,7 @@
               <goal>test</goal>
             </goals>
             <configuration>
+              <skip>${test.quick}</skip>
               <test>QuorateLockRegistryTest,QuorateLeaderInitiatorTest</test>
               <reportNameSuffix>${spring.integration.oldest}</reportNameSuffix>
               <classpathDependencyExcludes>

@@ -132,8 +132,6 @@
                   <!-- Slow tests, and tests of the test tools. -->
                   <excludedTestClasses>
                     <class>*.ArchitectureTest</class>
-                    <class>*.LockSimulationTest</class>
-                    <class>*.LeadershipSimulationTest</class>
                     <class>*.ModelRefusalContractTest</class>
                     <class>*.ModelBackend*</class>
                     <class>io.quorate.linearizability.*</class>

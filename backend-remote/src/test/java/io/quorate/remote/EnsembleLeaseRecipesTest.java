@@ -13,40 +13,33 @@ import io.quorate.testing.QueueIsolationContract;
 import org.junit.jupiter.api.Nested;
 
 /** The contracts of locks and leaders on an ensemble of three ZooKeeper servers. */
+@Thorough
 final class EnsembleLeaseRecipesTest {
 
     @Nested
     final class LockSuite extends LockContract implements OnServerEnsemble {}
 
     @Nested
-    @Thorough
     final class ReadWriteLockSuite extends ReadWriteLockContract implements OnServerEnsemble {}
 
     @Nested
-    @Thorough
     final class MultiLockSuite extends MultiLockContract implements OnServerEnsemble {}
 
     @Nested
-    @Thorough
     final class SemaphoreSuite extends SemaphoreContract implements OnServerEnsemble {}
 
     @Nested
-    @Thorough
     final class RevocationSuite extends RevocationContract implements OnServerEnsemble {}
 
     @Nested
-    @Thorough
     final class QueueIsolationSuite extends QueueIsolationContract implements OnServerEnsemble {}
 
     @Nested
-    @Thorough
     final class LeaderElectionSuite extends LeaderElectionContract implements OnServerEnsemble {}
 
     @Nested
-    @Thorough
     final class LeaderLatchSuite extends LeaderLatchContract implements OnServerEnsemble {}
 
     @Nested
-    @Thorough
     final class LeaderWatcherSuite extends LeaderWatcherContract implements OnServerEnsemble {}
 }

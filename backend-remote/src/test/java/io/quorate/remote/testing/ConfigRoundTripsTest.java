@@ -13,6 +13,7 @@ import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigEntries;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
+import io.quorate.support.Thorough;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
@@ -110,6 +111,7 @@ class ConfigRoundTripsTest {
 
     /** Prints how long both take for 10,000 leaves. How fast a machine is, is nothing to assert. */
     @Test
+    @Thorough
     void loadOfTenThousandLeavesIsMeasuredBesideCurators() throws Exception {
         publish("many", groups(100, 100));
         try (Quorate client = openQuorate(requireNonNull(servers).connectString(), Key.of("many"));

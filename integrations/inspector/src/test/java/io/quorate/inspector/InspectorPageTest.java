@@ -9,6 +9,7 @@ import io.quorate.config.ConfigUpdate;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.lease.LockLease;
 import io.quorate.spi.BackendView;
+import io.quorate.support.Thorough;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,6 +38,7 @@ import org.openqa.selenium.chrome.ChromeOptions;
  *
  * <p>Skipped where Chromium and its driver are not on the path.
  */
+@Thorough
 final class InspectorPageTest {
 
     private static final Duration PATIENCE = Duration.ofMinutes(1);

@@ -10,6 +10,7 @@ import io.quorate.samples.quorum.MemberInstance;
 import io.quorate.samples.quorum.ThreeProcesses;
 import io.quorate.samples.shard.ShardedStore;
 import io.quorate.samples.support.MemberFiles;
+import io.quorate.support.Thorough;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
  * Runs the samples that need a backend of their own, because they kill its leader or cut its network, and looks at what
  * they tell.
  */
+@Thorough
 final class FaultSamplesTest {
 
     @Test

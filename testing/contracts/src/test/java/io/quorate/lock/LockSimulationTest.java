@@ -2,6 +2,7 @@ package io.quorate.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.support.Thorough;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Those who hold a lock at one instant are allowed to together, whatever happens to them and to the queue, and every
  * user is granted in the end.
  */
+@Thorough
 final class LockSimulationTest {
 
     private static final int SEEDS = 30;

@@ -7,8 +7,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
 /**
- * Marks tests that {@code mvn verify} leaves to the gate: repetitions on further backends, tests of the tests, and runs
- * under load.
+ * Marks tests that {@code mvn verify} leaves to the gate: repetitions on further backends, tests of the tests, and
+ * tests that need load, a browser or many processes.
  *
  * <p>They run if the environment variable {@code QUORATE_THOROUGH} is set, or if {@code -Dtest} names them.
  */
