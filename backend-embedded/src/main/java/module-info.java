@@ -1,9 +1,7 @@
 import io.quorate.embedded.EmbeddedBackendProvider;
 import io.quorate.spi.BackendProvider;
 
-/**
- * The embedded backend: a quorum engine that lives inside the processes it serves.
- */
+/** The embedded backend: a quorum engine that lives inside the processes it serves. */
 @SuppressWarnings("module") // The testing module is compiled after this one.
 module io.quorate.backend.embedded {
     requires transitive io.quorate.recipes;

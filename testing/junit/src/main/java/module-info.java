@@ -1,6 +1,4 @@
-/**
- * Tests of applications on an embedded ensemble that fails on command.
- */
+/** Tests of applications on an embedded ensemble that fails on command. */
 module io.quorate.testing {
     requires transitive io.quorate.backend.embedded;
     requires org.slf4j;
