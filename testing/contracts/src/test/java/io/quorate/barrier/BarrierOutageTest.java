@@ -1,0 +1,351 @@
+package io.quorate.barrier;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.BackendUnavailableException;
+import io.quorate.Key;
+import io.quorate.OutcomeUnknownException;
+import io.quorate.Quorate;
+import io.quorate.SessionClosedException;
+import io.quorate.TimeoutExceededException;
+import io.quorate.TooLargeException;
+import io.quorate.spi.Backend;
+import io.quorate.spi.Session;
+import io.quorate.spi.testing.BackendFixture;
+import io.quorate.spi.testing.ModelFixture;
+import io.quorate.spi.testing.ServiceState;
+import io.quorate.spi.testing.VirtualTime;
+import io.quorate.testing.AlteredBackend;
+import io.quorate.testing.RecipeContract;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Barriers and latches on a backend that is slow or refuses requests, and their messages, in virtual time. */
+final class BarrierOutageTest extends RecipeContract {
+
+    private static final String NAME = "phase";
+    private static final Key QUEUE = DistributedBarrier.ROOT.child(NAME);
+    private static final Duration LONG = Duration.ofMinutes(5);
+    private static final Duration SECOND = Duration.ofSeconds(1);
+
+    /** The commits and watches of the altered client. */
+    private final List<String> requests = new ArrayList<>();
+
+    /** Replaces operations of the altered client, by their names. */
+    private final Map<String, Function<Supplier<Object>, Object>> faults = new HashMap<>();
+
+    @Override
+    public BackendFixture newFixture() {
+        return new ModelFixture(1, Duration.ofMillis(1));
+    }
+
+    // ---- messages
+
+    @Test
+    void timeoutNamesThePartiesThatAreLate() {
+        CompletableFuture<Arrival> ana = arrive(open("ana"), 2);
+        Arrival ben = await(arrive(open("ben"), 2));
+        var unused = await(ana).leaveAsync(LONG);
+
+        assertTimesOut(open("cleo").barrier(NAME, 2).enterAsync(SECOND), "these parties have not left: ana, ben");
+        await(ben.leaveAsync(LONG));
+        ana = arrive(open("ana"), 2);
+        await(arrive(open("ben"), 2));
+        assertTimesOut(await(ana).leaveAsync(SECOND), "these parties have not left: ben");
+    }
+
+    @Test
+    void timeoutCountsThePartiesAndTheirOldSessions() {
+        Quorate old = open("ana", Duration.ofSeconds(10));
+        CompletableFuture<Arrival> waiting = arrive(old, 2);
+        fixture().pause(session(old), SECOND.multipliedBy(2));
+
+        assertTimesOut(
+                open("ana").barrier(NAME, 2).enterAsync(SECOND),
+                "2 of 2 parties are there, but 1 of them may be old sessions of restarted ones");
+
+        assertThat(waiting).isNotDone();
+    }
+
+    @Test
+    void brokenRoundNamesThePartiesThatAreGone() {
+        CompletableFuture<Arrival> ana = arrive(open("ana"), 2);
+        await(arrive(open("ben"), 2)).close();
+
+        assertThatThrownBy(() -> await(await(ana).leaveAsync(LONG)))
+                .isInstanceOf(RoundBrokenException.class)
+                .hasMessageMatching(".*these parties are gone: ben(;.*)?");
+    }
+
+    // ---- requests
+
+    @Test
+    void partiesEnterBeforeTheyWatchTheWholeQueue() {
+        faults.put("watch(SUBTREE)", BarrierOutageTest::overloaded);
+        Quorate client = altered();
+        List<CompletableFuture<Arrival>> entering = new ArrayList<>(List.of(arrive(client, 3), arrive(client, 3)));
+        assertThat(requests).containsOnly("watch(ENTRY)");
+
+        entering.add(arrive(client, 3));
+
+        entering.forEach(this::await);
+        assertThat(requests).containsOnlyOnce("commit");
+    }
+
+    @Test
+    void partyKeepsOneWatchWhileItWorksAndNoneAfterwards() {
+        Quorate client = open("ana");
+        ServiceState idle = fixture().audit();
+        CompletableFuture<Arrival> waiting = arrive(client, 2);
+        waiting.cancel(false);
+        eventually(() -> fixture().audit().equals(idle), "the party that gave up keeps nothing");
+
+        List<CompletableFuture<Arrival>> entering = List.of(arrive(client, 2), arrive(client, 2));
+        assertThat(fixture().audit().watches()).isEqualTo(idle.watches() + 2);
+        entering.stream().map(each -> await(each).leaveAsync(LONG)).toList().forEach(this::await);
+
+        eventually(() -> fixture().audit().equals(idle), "the parties that left keep nothing");
+    }
+
+    // ---- timeouts
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void zeroTimeoutEndsAsSoonAsThePartyKnowsTheOthers(int ahead) {
+        Quorate client = open("ana");
+        for (int i = 0; i < ahead; i++) {
+            var unused = arrive(client, 2);
+        }
+
+        CompletableFuture<Arrival> entering = client.barrier(NAME, 2).enterAsync(Duration.ZERO);
+        time().advance(SECOND);
+
+        assertThat(entering).isCompletedExceptionally();
+    }
+
+    @Test
+    void timeoutOfEnteringDoesNotLimitTheWork() {
+        Quorate client = open("ana");
+        CompletableFuture<Arrival> first = client.barrier(NAME, 2).enterAsync(SECOND);
+        Arrival second = await(client.barrier(NAME, 2).enterAsync(SECOND));
+        time().advance(SECOND.multipliedBy(2));
+
+        CompletableFuture<Void> leaving = await(first).leaveAsync(LONG);
+        time().advance(SECOND);
+
+        await(second.leaveAsync(LONG));
+        await(leaving);
+    }
+
+    @Test
+    void partyWithoutATicketTimesOutWithTheReason() {
+        faults.put("enqueueAll", call -> CompletableFuture.failedFuture(busy()));
+
+        assertTimesOut(altered().barrier(NAME, 1).enterAsync(SECOND), "the backend is busy");
+    }
+
+    @Test
+    void partyThatGetsNoWatchCannotGiveUpWithCertainty() {
+        faults.put("watch(ENTRY)", BarrierOutageTest::overloaded);
+        faults.put("watch(SUBTREE)", BarrierOutageTest::overloaded);
+
+        assertThatThrownBy(() -> await(altered().barrier(NAME, 2).enterAsync(SECOND)))
+                .isInstanceOf(OutcomeUnknownException.class)
+                .hasMessageContaining("the backend is busy");
+    }
+
+    @Test
+    void partyWhoseTicketIsGoneAtItsTimeoutGivesUp() {
+        Quorate client = open("ana", Duration.ofSeconds(10));
+        Session session = session(client);
+        CompletableFuture<Arrival> entering = client.barrier(NAME, 2).enterAsync(SECOND);
+        time().advance(SECOND.dividedBy(2));
+        fixture().cut(session);
+        time().advance(SECOND);
+
+        fixture().deleteRaw(QUEUE);
+        fixture().restore(session);
+
+        assertTimesOut(entering, "not all parties are there");
+    }
+
+    // ---- faults
+
+    @Test
+    void refusedCommitsAreRepeatedWithPauses() {
+        faults.put("commit", call -> CompletableFuture.failedFuture(busy()));
+        CompletableFuture<Arrival> entering = arrive(altered(), 1);
+        time().advance(SECOND);
+        assertThat(requests).hasSizeBetween(3, 12);
+
+        faults.clear();
+
+        await(await(entering).leaveAsync(LONG));
+    }
+
+    @Test
+    void roundDoesNotOpenWithAPartyThatHasJustGivenUp() {
+        CompletableFuture<Arrival> ana = arrive(open("ana"), 2);
+        CompletableFuture<Boolean> sent = new CompletableFuture<>();
+        faults.put("commit", call -> sent.thenCompose(now -> (CompletableFuture<?>) call.get()));
+        CompletableFuture<Arrival> ben = arrive(altered(), 2);
+
+        ana.cancel(false);
+        time().advance(SECOND);
+        sent.complete(true);
+        time().advance(SECOND);
+
+        assertThat(ben).isNotDone();
+        await(arrive(open("cleo"), 2));
+        await(ben);
+    }
+
+    @Test
+    void ticketThatTheBackendRejectsFailsTheParty() {
+        faults.put("enqueueAll", call -> {
+            throw new TooLargeException("entries", 1, 2);
+        });
+
+        assertThatThrownBy(() -> await(altered().barrier(NAME, 1).enterAsync(LONG)))
+                .isInstanceOf(TooLargeException.class);
+    }
+
+    // ---- giving up
+
+    @Test
+    void cancelledLeaveBreaksTheRound() {
+        CompletableFuture<Arrival> ana = arrive(open("ana"), 2);
+        Arrival ben = await(arrive(open("ben"), 2));
+
+        await(ana).leaveAsync(LONG).cancel(false);
+
+        eventually(ben::isBroken, "the round is broken");
+    }
+
+    @Test
+    void blockingCallThatEndsWithoutAnAnswerGivesUp() {
+        allowBlockingCalls();
+        Quorate client = altered();
+        faults.put("commit", call -> new CompletableFuture<>());
+        assertThatThrownBy(() -> client.barrier(NAME, 1).enter(SECOND)).isInstanceOf(OutcomeUnknownException.class);
+        faults.clear();
+        Arrival arrival = await(arrive(client, 1));
+
+        faults.put("commit", call -> new CompletableFuture<>());
+        assertThatThrownBy(() -> arrival.leave(SECOND)).isInstanceOf(OutcomeUnknownException.class);
+
+        await(arrive(open("ben"), 1));
+    }
+
+    @Test
+    void closedClientIsTheReasonOfEachFailure() {
+        Quorate client = open("ana");
+        Arrival working = await(arrive(client, 1));
+        CompletableFuture<Arrival> waiting = arrive(client, 1);
+
+        await(client.closeAsync());
+
+        assertThatThrownBy(() -> await(waiting)).isInstanceOf(SessionClosedException.class);
+        assertThatThrownBy(() -> await(working.leaveAsync(LONG))).isInstanceOf(SessionClosedException.class);
+        assertThatThrownBy(() -> client.barrier(NAME, 1)).isInstanceOf(SessionClosedException.class);
+        assertThatThrownBy(() -> client.countDownLatch(NAME, 1)).isInstanceOf(SessionClosedException.class);
+    }
+
+    // ---- latches
+
+    @Test
+    void latchOfTheLargestSizeIsResetByOneCommit() {
+        DistributedCountDownLatch latch = altered().countDownLatch(NAME, DistributedCountDownLatch.MAX_PARTS);
+        ServiceState idle = fixture().audit();
+        CompletableFuture<Void> open = latch.awaitAsync();
+        for (int part = 0; part < DistributedCountDownLatch.MAX_PARTS; part++) {
+            await(latch.countDownAsync("part-" + part));
+        }
+        await(open);
+        eventually(() -> fixture().audit().equals(idle), "the waiter has stopped watching");
+        faults.put("commit", call -> {
+            faults.put("commit", later -> CompletableFuture.failedFuture(busy()));
+            return call.get();
+        });
+
+        await(latch.resetAsync());
+
+        assertThat(await(latch.countedPartsAsync())).isEmpty();
+        assertThat(latch.name()).isEqualTo(NAME);
+        assertThat(latch).hasToString("latch 'phase'");
+    }
+
+    @Test
+    void resetSucceedsWhileAnotherClientResets() {
+        DistributedCountDownLatch other = open("other").countDownLatch(NAME, 1);
+        await(other.countDownAsync("part"));
+        faults.put("commit", call -> other.resetAsync().thenCompose(done -> (CompletableFuture<?>) call.get()));
+
+        await(altered().countDownLatch(NAME, 1).resetAsync());
+
+        assertThat(await(other.getCountAsync())).isOne();
+    }
+
+    @Test
+    void resetAlsoRemovesAPartThatIsCountedMeanwhile() {
+        DistributedCountDownLatch other = open("other").countDownLatch(NAME, 2);
+        await(other.countDownAsync("first"));
+        faults.put("commit", call -> {
+            faults.clear();
+            return other.countDownAsync("late").thenCompose(done -> (CompletableFuture<?>) call.get());
+        });
+
+        await(altered().countDownLatch(NAME, 2).resetAsync());
+
+        assertThat(await(other.countedPartsAsync())).isEmpty();
+    }
+
+    // ---- short forms
+
+    /** Opens the client whose requests the fields of this test record and alter. */
+    private Quorate altered() {
+        Backend backend = AlteredBackend.of(fixture().backend(), (operation, call) -> {
+            if (operation.equals("commit") || operation.startsWith("watch")) {
+                requests.add(operation);
+            }
+            return faults.getOrDefault(operation, Supplier::get).apply(call);
+        });
+        return open(backend, options("altered"));
+    }
+
+    private static Object overloaded(Supplier<Object> unusedCall) {
+        throw busy();
+    }
+
+    private static BackendUnavailableException busy() {
+        return new BackendUnavailableException(
+                BackendUnavailableException.Reason.OVERLOADED, "the backend is busy", null);
+    }
+
+    /** Begins to enter, and gives all parties the time to react. */
+    private CompletableFuture<Arrival> arrive(Quorate client, int parties) {
+        CompletableFuture<Arrival> entering = client.barrier(NAME, parties).enterAsync(LONG);
+        time().advance(Duration.ofMillis(200));
+        return entering;
+    }
+
+    private void assertTimesOut(CompletableFuture<?> stage, String reason) {
+        assertThatThrownBy(() -> await(stage))
+                .isInstanceOf(TimeoutExceededException.class)
+                .hasMessageContaining(reason);
+    }
+
+    private VirtualTime time() {
+        return fixture().virtualTime().orElseThrow();
+    }
+}
