@@ -1,6 +1,7 @@
 package io.quorate.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.net.MalformedURLException;
@@ -103,6 +104,14 @@ final class EndpointTest {
                 () -> balancer.fallbackDelay(Duration.ofNanos(-1)));
 
         setters.forEach(setter -> assertThatThrownBy(setter).isInstanceOf(IllegalArgumentException.class));
+    }
+
+    @Test
+    void greatestValuesAreAccepted() {
+        assertThatCode(() -> ServiceRegistration.builder("pay", new Endpoint("pay", 65_535))
+                        .zone("z".repeat(64))
+                        .weight(1_000))
+                .doesNotThrowAnyException();
     }
 
     private static ServiceRegistration.Builder registration() {

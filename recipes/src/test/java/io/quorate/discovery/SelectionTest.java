@@ -86,6 +86,33 @@ final class SelectionTest {
     }
 
     @Test
+    void busyInstanceYieldsToAllOthersAlike() {
+        List<Peer> peers = peers(1, 1, 1, 1, 1, 1, 1, 1, 1, 1);
+        peers.get(5).beginCall();
+        Selection selection = new Selection(peers);
+        StripedRandom random = new StripedRandom(7);
+        Map<Peer, Integer> chosen = new HashMap<>();
+
+        for (int i = 0; i < CALLS; i++) {
+            chosen.merge(selection.choose(random.next()), 1, Integer::sum);
+        }
+
+        assertThat(chosen).doesNotContainKey(peers.get(5));
+        assertThat(chosen.values()).allMatch(count -> count > 10_500 && count < 12_500);
+    }
+
+    /** Callers of two releases run side by side during a deployment, and must agree. */
+    @Test
+    void keysKeepTheirInstancesFromReleaseToRelease() {
+        Selection selection = new Selection(peers(1, 1, 1, 1));
+
+        assertThat(IntStream.range(0, 12)
+                        .map(i ->
+                                selection.chooseFor("customer-" + i).endpoint().port()))
+                .containsExactly(1, 2, 4, 2, 4, 4, 2, 2, 3, 3, 1, 2);
+    }
+
+    @Test
     void keysFollowTheWeights() {
         Selection selection = new Selection(peers(1, 2, 3, 4));
         Map<Peer, Integer> chosen = new HashMap<>();
