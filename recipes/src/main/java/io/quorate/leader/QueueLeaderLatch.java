@@ -160,6 +160,7 @@ final class QueueLeaderLatch extends QueueCandidate implements LeaderLatch {
         }
     }
 
+    @SuppressWarnings("CollectionUndefinedEquality") // Futures are equal if they are the same object.
     private void forget(CompletableFuture<Leadership> waiter) {
         serialExecutor().execute(() -> waiters.remove(waiter));
     }

@@ -150,6 +150,7 @@ public abstract class AbstractWatcher<T> extends Recipe implements Watcher<T> {
     }
 
     @Override
+    @SuppressWarnings("CollectionUndefinedEquality") // Futures are equal if they are the same object.
     public T await(Predicate<? super T> condition, Duration atMost) throws InterruptedException {
         requireNonNull(condition, "condition");
         requireNonNull(atMost, "atMost");
@@ -182,6 +183,7 @@ public abstract class AbstractWatcher<T> extends Recipe implements Watcher<T> {
     }
 
     @Override
+    @SuppressWarnings("CollectionUndefinedEquality") // Futures are equal if they are the same object.
     public CompletableFuture<T> awaitAsync(Predicate<? super T> condition) {
         requireNonNull(condition, "condition");
         CompletableFuture<T> result = new CompletableFuture<>();

@@ -184,7 +184,7 @@ public abstract class Recipe implements RecipeHandle {
 
     @Override
     public final RecipeState state() {
-        return switch (phase.get()) {
+        return switch (requireNonNull(phase.get())) {
             case NEW -> context.isClosed() ? RecipeState.CLOSED : RecipeState.NEW;
             case STARTED -> runningState();
             case CLOSED -> stopped.isDone() ? RecipeState.CLOSED : RecipeState.CLOSING;

@@ -145,6 +145,7 @@ public abstract class JobDeploymentContract extends JobContract {
     /** The two schedules differ in one hour of the day only. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @SuppressWarnings("UnnecessaryMethodReference") // The reference hides which kind of schedule it is.
     void scheduleWithOneMoreHourIsANewOne(boolean asLambda) {
         Schedule former = Schedule.cron("0 */5 9-17 * * *", ZoneOffset.UTC);
         Schedule longer = Schedule.cron("0 */5 9-18 * * *", ZoneOffset.UTC);

@@ -33,10 +33,8 @@ import org.junit.jupiter.api.Test;
  */
 public abstract class ShardDeploymentContract extends ShardScenario {
 
-    private static final UnaryOperator<ShardOwner.Builder> WITH_GRACE =
-            builder -> builder.returnGrace(Duration.ofHours(1));
-    private static final UnaryOperator<ShardOwner.Builder> TWO_MINUTES =
-            builder -> builder.returnGrace(Duration.ofMinutes(2));
+    private static final UnaryOperator<ShardOwner.Builder> WITH_GRACE = grace(Duration.ofHours(1));
+    private static final UnaryOperator<ShardOwner.Builder> TWO_MINUTES = grace(Duration.ofMinutes(2));
 
     private final Map<String, Instance> instances = new HashMap<>();
     private final List<Session> killed = new ArrayList<>();
@@ -67,6 +65,10 @@ public abstract class ShardDeploymentContract extends ShardScenario {
     void burstOfCrashesMovesNothing() {
         assumeVirtualTime();
         restartQuickly("a", WITH_GRACE, 5);
+    }
+
+    private static UnaryOperator<ShardOwner.Builder> grace(Duration grace) {
+        return builder -> builder.returnGrace(grace);
     }
 
     private void restartQuickly(String name, UnaryOperator<ShardOwner.Builder> options, int times) {

@@ -107,7 +107,7 @@ public final class VirtualEnsemble implements AutoCloseable {
         return clients.computeIfAbsent(name, made -> new VirtualClient(this, clock, made, random.split()));
     }
 
-    /** Returns the backend of a new process. Clients on it need its {@link VirtualClient#options()}. */
+    /** Returns the backend of a new process. Clients on it need its {@link VirtualClient#builder()}. */
     public Backend backend() {
         return client("client-" + (clients.size() + 1)).backend();
     }
