@@ -102,6 +102,9 @@ final class Publish {
         boolean fits = ops.size() <= limits.maxCommitSize()
                 // The whole commit is one message, whose limit is hardly greater than that of one value.
                 && change.bytes() + record.size() <= limits.maxValueBytes();
+        if (!fits && draft.tree().rootEntry() == null) {
+            return createRootAndBegin();
+        }
         CompletableFuture<ConfigPublisher.Publication> published = fits
                 ? committed(session, new Commit(List.of(), ops), recordKey, head)
                 : new StagedPublish(session, keys, draft, content).begin();
@@ -114,6 +117,16 @@ final class Publish {
                     }
                 })
                 .exceptionallyCompose(this::retryOrFail);
+    }
+
+    /**
+     * Creates the root before the first large publish. Otherwise the slot would create it as its parent, and the last
+     * commit, which expects the root as it was read, would fail after all keys have been sent.
+     */
+    private CompletableFuture<ConfigPublisher.Publication> createRootAndBegin() {
+        return session.commit(Commit.builder().create(keys.root(), null).build())
+                .handle((created, failure) -> failure == null ? begin() : retryOrFail(failure))
+                .thenCompose(published -> published);
     }
 
     /** Commits, and reads the record in the same round trip to learn its time. */
