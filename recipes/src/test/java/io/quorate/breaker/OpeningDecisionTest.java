@@ -1,0 +1,45 @@
+package io.quorate.breaker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.breaker.CircuitBreaker.CallCounts;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The thresholds at which a breaker opens, with a volume of 20, ratios of a half, and the majority of the votes. */
+final class OpeningDecisionTest {
+
+    private static final CircuitBreakerOptions OPTIONS = CircuitBreakerOptions.builder()
+            .minimumResponseTime(Duration.ofSeconds(1))
+            .build();
+
+    /** Each instance is written as calls/failures/slow. The first one decides. */
+    @ParameterizedTest
+    @CsvSource({
+        "20/10/0, for all",
+        "20/0/10, for all",
+        "20/9/9, not",
+        "19/19/19, not",
+        "10/5/0 10/5/0, for all",
+        "20/20/0 0/0/0 0/0/0, for all",
+        "0/0/0 20/20/0, for all",
+        "0/0/0 20/20/0 1/0/0, not",
+        "20/20/0 1/0/0, alone",
+        "20/20/0 1/1/0 1/0/0, for all",
+        "20/20/0 1/1/0 99/0/0, alone"
+    })
+    void breakerOpensAtItsThresholds(String instances, String opens) {
+        List<CallCounts> counts = Stream.of(instances.split(" ", -1))
+                .map(each -> Stream.of(each.split("/", -1))
+                        .mapToLong(Long::parseLong)
+                        .toArray())
+                .map(numbers -> new CallCounts(numbers[0], numbers[1], numbers[2]))
+                .toList();
+
+        assertThat(OpeningDecision.of(counts.get(0), counts.subList(1, counts.size()), OPTIONS))
+                .isEqualTo(new OpeningDecision(opens.equals("for all"), opens.equals("alone"), counts.size() == 1));
+    }
+}
