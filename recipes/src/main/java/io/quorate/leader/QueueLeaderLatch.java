@@ -32,7 +32,6 @@ final class QueueLeaderLatch extends QueueCandidate implements LeaderLatch {
 
     @Override
     public Leadership await() throws InterruptedException {
-        context().ensureNotInEventLoop();
         CompletableFuture<Leadership> waiter = newWaiter();
         try {
             return context().awaitForever(() -> waiter);
@@ -43,7 +42,6 @@ final class QueueLeaderLatch extends QueueCandidate implements LeaderLatch {
 
     @Override
     public Leadership await(Duration atMost) throws InterruptedException {
-        context().ensureNotInEventLoop();
         CompletableFuture<Leadership> waiter = newWaiter();
         try {
             String what = "waiting for the leadership of '" + name() + "'";

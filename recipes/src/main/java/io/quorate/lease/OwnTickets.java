@@ -62,13 +62,6 @@ final class OwnTickets {
         return tickets.isEmpty();
     }
 
-    void clear() {
-        tickets.clear();
-        unwatched.clear();
-        unlisted.clear();
-        certain.clear();
-    }
-
     // ---- watches
 
     /** Returns the revision of the oldest ticket without a watch, or {@code null} if there is none. */

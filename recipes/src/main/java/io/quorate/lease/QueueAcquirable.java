@@ -29,7 +29,6 @@ final class QueueAcquirable<L extends LockLease> implements Acquirable<L> {
 
     @Override
     public L acquire() throws InterruptedException {
-        context.ensureNotInEventLoop();
         return context.awaitForever(waiting(Runnable::run)::begin);
     }
 
@@ -49,7 +48,6 @@ final class QueueAcquirable<L extends LockLease> implements Acquirable<L> {
 
     @Override
     public Optional<L> tryAcquire() throws InterruptedException {
-        context.ensureNotInEventLoop();
         return within(context.operationTimeout(), trying(Runnable::run), "trying to acquire ");
     }
 

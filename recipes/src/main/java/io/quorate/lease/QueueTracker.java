@@ -361,7 +361,7 @@ final class QueueTracker {
         return entries.stream().allMatch(entry -> blockerWatches.containsKey(entry) || ownWatches.containsKey(entry));
     }
 
-    /** Stops watching and forgets everything. */
+    /** Stops watching. */
     void close() {
         List.copyOf(blockerWatches.values()).forEach(TicketWatch::close);
         List.copyOf(ownWatches.values()).forEach(TicketWatch::close);
@@ -371,9 +371,6 @@ final class QueueTracker {
         if (planned != null) {
             planned.close();
         }
-        own.clear();
-        order.clear();
-        sharing.clear();
     }
 
     private void left(QueueEntry entry) {

@@ -35,6 +35,7 @@ final class ProjectionTest {
         assertThat(all.apply(batch(false, new Change.Removed(first.key())))).containsOnlyKeys("eu/b");
         assertThat(all.apply(batch(true, first))).containsOnlyKeys("a");
         assertThat(all.apply(batch(false, put(B, 3))).get("eu/b")).containsOnlyKeys(B);
+        assertThat(all.apply(batch(false, second)).get("eu/b")).containsOnlyKeys(B, second.key());
         assertThat(all.apply(batch(false, new Change.Removed(A)))).containsOnlyKeys("eu/b");
     }
 

@@ -15,6 +15,8 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The end of an election's task: the pauses that follow it, and the time that closing gives it. */
 final class ElectionTaskTest extends ModelClients {
@@ -119,15 +121,18 @@ final class ElectionTaskTest extends ModelClients {
                 .isInstanceOf(CancellationException.class);
     }
 
-    @Test
-    void blockingTaskThatClosesItsElectionIsInterrupted() {
+    /** The task is interrupted unless it may finish, and {@code close()} does not wait for its own caller. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void blockingTaskMayCloseItsElection(boolean finishOnClose) {
         List<Runnable> workers = new ArrayList<>();
         RecipeContext client = TestContext.on(
                 fixture().backend(), fixture().options("a"), time().newEventLoop("callbacks"), workers::add);
         CompletableFuture<LeaderElection> own = new CompletableFuture<>();
-        LeaderElection election = builder.task(term -> {
+        LeaderElection election = builder.finishOnClose(finishOnClose)
+                .task(term -> {
                     own.join().close();
-                    end.complete(Thread.currentThread().isInterrupted() && term.isHeld());
+                    end.complete(Thread.currentThread().isInterrupted());
                 })
                 .build(client);
         own.complete(election);
@@ -136,9 +141,21 @@ final class ElectionTaskTest extends ModelClients {
 
         workers.get(0).run();
 
-        assertThat(end).as("close() did not wait for its own caller").isCompletedWithValue(true);
+        assertThat(end).isCompletedWithValue(!finishOnClose);
         assertThat(await(election.stopAsync())).isTrue();
         await(TestContext.close(client));
+    }
+
+    @Test
+    void otherExceptionIsAFailureAlsoAfterTheRequestToStop() {
+        LeaderElection election = leading(builder.requeue(LeaderElection.Requeue.UNTIL_FAILURE));
+        terms.get(0).stepDown();
+        settle();
+
+        end.completeExceptionally(refusal());
+        settle();
+
+        assertThat(election.state()).isEqualTo(RecipeState.FAILED);
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.quorate.Quorate;
 import io.quorate.Subscription;
 import io.quorate.TimeoutExceededException;
 import io.quorate.Watcher;
+import io.quorate.lease.Lease.LossCause;
 import io.quorate.lock.DistributedLock;
 import io.quorate.lock.DistributedSemaphore;
 import io.quorate.recipe.ModelClients;
@@ -128,6 +129,21 @@ final class AcquirableTest extends ModelClients {
         fixture().restore(session);
         time().advance(MINUTE);
         assertThat(all.current()).containsOnly(entry("eu/exports", exports.view()));
+    }
+
+    @Test
+    void lossNamesHowTheSessionHasEnded() throws InterruptedException {
+        Quorate client = open("a", MINUTE);
+        List<LossCause> losses = new ArrayList<>();
+        client.lock(NAME).acquire().onLost(losses::add);
+        fixture().expire(session(client));
+        eventually(() -> !losses.isEmpty(), "the lease is lost");
+
+        LockLease last = client.lock(NAME).acquire();
+        await(client.closeAsync());
+
+        assertThat(losses).containsExactly(LossCause.SESSION_EXPIRED);
+        assertThatThrownBy(last::ensureHeld).hasMessageContaining("the session was closed");
     }
 
     private static void assertTimesOut(DistributedLock lock, String reason) {

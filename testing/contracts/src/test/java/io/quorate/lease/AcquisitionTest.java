@@ -12,6 +12,7 @@ import io.quorate.spi.BackendView;
 import io.quorate.spi.Capabilities;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
+import io.quorate.spi.SessionState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -70,6 +71,35 @@ final class AcquisitionTest {
 
         assertThat(session.dequeued)
                 .containsExactly(ScriptedSession.place(QUEUE, 1).key());
+    }
+
+    @Test
+    void grantThatIsLostOnItsWayToTheCallerIsRequestedAgain() {
+        List<Runnable> callbacks = new ArrayList<>();
+        CompletableFuture<String> result = acquisition(false, callbacks::add).begin();
+        session.ticket(0, QUEUE, 1);
+        session.runTimers();
+        session.gone(QUEUE, 1);
+
+        callbacks.get(0).run();
+        assertThat(result).isNotDone();
+
+        session.ticket(1, QUEUE, 2);
+        callbacks.get(1).run();
+        assertThat(result).isCompletedWithValue("granted");
+    }
+
+    @Test
+    void attemptWaitsOnlyBehindOthersAndWhileItIsConnected() {
+        Acquisition<String> acquisition = acquisition(false, Runnable::run);
+        var unused = acquisition.begin();
+        assertThat(acquisition.isWaiting()).isFalse();
+
+        session.ticket(0, QUEUE, 2, 1);
+        assertThat(acquisition.isWaiting()).isTrue();
+
+        session.becomes(SessionState.SUSPENDED);
+        assertThat(acquisition.isWaiting()).isFalse();
     }
 
     private Acquisition<String> acquisition(boolean onlyAtOnce, Executor callbacks) {

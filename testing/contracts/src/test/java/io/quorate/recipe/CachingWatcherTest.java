@@ -13,8 +13,12 @@ import io.quorate.Quorate;
 import io.quorate.SessionClosedException;
 import io.quorate.TimeoutExceededException;
 import io.quorate.Watcher;
+import io.quorate.spi.Backend;
 import io.quorate.spi.Session;
+import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
+import io.quorate.spi.WatchListener;
+import io.quorate.testing.AlteredBackend;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -199,6 +203,7 @@ final class CachingWatcherTest extends ModelClients {
 
         assertThatIllegalStateException().isThrownBy(() -> watcher.await("never"::equals, MINUTE));
         assertThatIllegalStateException().isThrownBy(() -> await(waiting));
+        assertThatIllegalStateException().isThrownBy(() -> await(watcher.awaitAsync("one"::equals)));
         put(client, "two");
         settle();
         assertThat(watcher.current()).isEqualTo("one");
@@ -237,5 +242,43 @@ final class CachingWatcherTest extends ModelClients {
 
         assertThat(watcher.current()).isEqualTo("backend");
         assertThat(adopted).containsExactly("file", "backend");
+    }
+
+    @Test
+    void watcherThatIsClosedBeforeItsSessionNeverWatches() {
+        CachingWatcher<String> watcher = watch(openLazily("a"));
+
+        watcher.close();
+        settle();
+
+        assertThatThrownBy(watcher::current).hasMessageContaining("its watcher is closed");
+        assertThat(fixture().audit().watches()).isZero();
+    }
+
+    @Test
+    void watchThatTheBackendEndsIsOpenedAgainAfterAShortPause() {
+        List<Runnable> endings = new ArrayList<>();
+        Backend backend = AlteredBackend.intercepting(fixture().backend(), (target, method, arguments, call) -> {
+            Object result = call.get();
+            if (result instanceof Watch opened && arguments.get(2) instanceof WatchListener listener) {
+                endings.add(() -> {
+                    opened.close();
+                    listener.onEnd(refusal());
+                });
+            }
+            return result;
+        });
+        CachingWatcher<String> watcher = watch(open(backend, options("a")));
+        settle();
+
+        for (int i = 0; i < 4; i++) {
+            endings.get(i).run();
+            settle();
+            assertThat(watcher.lastFailure()).isPresent();
+            time().advance(Duration.ofMillis(100));
+            assertThat(watcher.isConnected())
+                    .as("each success resets the pause")
+                    .isTrue();
+        }
     }
 }

@@ -6,6 +6,7 @@ import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.QuorateException;
+import io.quorate.spi.Backend;
 import io.quorate.spi.testing.BackendFixture;
 import io.quorate.spi.testing.ModelFixture;
 import io.quorate.spi.testing.VirtualTime;
@@ -54,13 +55,17 @@ public abstract class ModelClients extends RecipeContract {
     }
 
     protected final Quorate openAltered(UnaryOperator<Quorate.Builder> change) {
+        return open(alteredBackend(), change.apply(options("altered")));
+    }
+
+    protected final Backend alteredBackend() {
         AlteredBackend.Alteration alteration = (operation, call) -> {
             operations.add(operation);
             return altered.getOrDefault(operation, UnaryOperator.identity())
                     .apply(call)
                     .get();
         };
-        return open(AlteredBackend.of(fixture().backend(), alteration), change.apply(options("altered")));
+        return AlteredBackend.of(fixture().backend(), alteration);
     }
 
     /** Makes an operation that returns a future fail, until the test removes it from {@link #altered}. */

@@ -175,4 +175,37 @@ final class PersistentTicketTest extends ModelClients {
 
         assertThat(fixture().audit().sessionEntries()).isZero();
     }
+
+    @Test
+    void closeDuringAPauseEndsTheRetries() {
+        refuse("enqueueAll");
+        PersistentTicket ticket = joining(openAltered());
+        settle();
+
+        await(ticket.close());
+        operations.clear();
+        time().advance(MINUTE);
+
+        assertThat(operations).doesNotContain("enqueueAll");
+    }
+
+    @Test
+    void updateReachesTheNextTicketThoughAnOldWriteIsPending() {
+        Quorate client = openAltered();
+        PersistentTicket ticket = joining(client);
+        Key first = keyOf(ticket, 1);
+        CompletableFuture<Object> oldWrite = new CompletableFuture<>();
+        altered.put("commit", call -> () -> oldWrite);
+        ticket.update(Bytes.utf8("overtaken"));
+        altered.clear();
+        await(client.commitAsync(Commit.builder().delete(first).build()));
+        Key next = keyOf(ticket, 2);
+
+        ticket.update(SECOND);
+        oldWrite.completeExceptionally(refusal());
+        await(ticket.whenWritten());
+
+        assertThat(valueOf(client, next)).contains(SECOND);
+        assertThat(fixture().audit().watches()).isOne();
+    }
 }

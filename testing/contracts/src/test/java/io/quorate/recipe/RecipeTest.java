@@ -235,4 +235,31 @@ final class RecipeTest extends ModelClients {
 
         assertThat(seen).containsExactly("end of the task", "result", failure);
     }
+
+    @Test
+    void beforeCloseRunsInTheCallThoughTheSerialExecutorIsBusy() {
+        List<String> calls = new ArrayList<>();
+        Recipe recipe = new Recipe(open("a"), "thing", "a") {
+            @Override
+            protected void onStart() {}
+
+            @Override
+            protected void beforeClose() {
+                calls.add("before");
+            }
+
+            @Override
+            protected CompletableFuture<?> onClose() {
+                calls.add("close");
+                return CompletableFuture.completedFuture(true);
+            }
+        };
+
+        recipe.serialExecutor().execute(() -> {
+            var unused = recipe.closeAsync();
+            recipe.close();
+        });
+
+        assertThat(calls).containsExactly("before", "before", "close");
+    }
 }
