@@ -121,14 +121,14 @@ final class ProcessEnsemble implements AutoCloseable {
     /**
      * Has a member run another release from its next start on.
      *
-     * @param jars its jars, or an empty text for the present classes
+     * @param jars the class path of its jars and its {@link MemberProcess}, or an empty text for the present classes
      */
     void release(int id, String jars) {
         if (jars.isEmpty()) {
             releases.remove(id);
             return;
         }
-        // The tests stay; what they test is replaced.
+        // The libraries stay. The jars come first, so that their program replaces the present one.
         String others = Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator, -1))
                 .filter(entry -> !entry.matches(".*(recipes|backend-embedded)/target/(classes|quorate-[^/]*)"))
                 .collect(Collectors.joining(File.pathSeparator));

@@ -68,6 +68,7 @@ public abstract class RecipeContract implements BackendFixture.Factory {
         return fixture;
     }
 
+    /** Waits for a future in the time of the fixture, and returns its result. */
     protected final <T extends @Nullable Object> T await(CompletableFuture<T> future) {
         return fixture.await(future);
     }
@@ -87,6 +88,7 @@ public abstract class RecipeContract implements BackendFixture.Factory {
         return open(owner, options -> options);
     }
 
+    /** Opens a client with its own session timeout. */
     protected final Quorate open(String owner, Duration sessionTimeout) {
         return open(owner, options -> options.sessionTimeout(sessionTimeout));
     }

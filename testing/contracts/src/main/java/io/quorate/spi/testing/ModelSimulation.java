@@ -33,11 +33,17 @@ public final class ModelSimulation {
 
     /** A fault of a session. */
     public enum SessionFault {
+        /** The connection breaks. */
         CUT,
+        /** The connection stays open and carries nothing. */
         HANG,
+        /** The connection works again. */
         RESTORE,
+        /** The backend ends the session. */
         EXPIRE,
+        /** The client's process stops for a while. */
         PAUSE,
+        /** The reply to the next write is lost. */
         LOSE_REPLY
     }
 

@@ -12,6 +12,7 @@ public interface PublicTextContract {
     /** Returns the public types of the module. */
     Stream<Class<?>> exportedTypes() throws Exception;
 
+    /** Calls each public method with hostile text, and checks the messages that result. */
     @Test
     default void publicMethodsEscapeForeignText() throws Exception {
         assertThat(HostileCalls.messages(exportedTypes())).allMatch(Printable::isPrintable);
