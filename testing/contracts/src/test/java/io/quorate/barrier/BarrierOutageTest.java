@@ -220,6 +220,17 @@ final class BarrierOutageTest extends RecipeContract {
                 .isInstanceOf(TooLargeException.class);
     }
 
+    @Test
+    void partyThatWaitsForAnotherWritesItsTicketOnce() {
+        CompletableFuture<Arrival> first = arrive(altered(), 2);
+        await(arrive(open("ben"), 2));
+
+        var unused = await(first).leaveAsync(LONG);
+        time().advance(SECOND);
+
+        assertThat(requests).containsOnlyOnce("commit");
+    }
+
     // ---- giving up
 
     @Test
@@ -229,7 +240,8 @@ final class BarrierOutageTest extends RecipeContract {
 
         await(ana).leaveAsync(LONG).cancel(false);
 
-        eventually(ben::isBroken, "the round is broken");
+        time().advance(SECOND);
+        assertThat(ben.isBroken()).isTrue();
     }
 
     @Test

@@ -84,6 +84,24 @@ final class TaskFaultTest extends RecipeContract {
     }
 
     @Test
+    void consumerThatLostARaceStillLeavesWhenIdle() {
+        TaskQueue queue = altered().taskQueue(NAME);
+        TaskQueue operator = open("operator").taskQueue(NAME);
+        ServiceState idle = fixture().audit();
+        put(queue, 10);
+        TaskQueue.Task first = await(operator.viewAsync()).waiting().get(0);
+        faults.put(
+                "commit", call -> operator.deleteAsync(first).thenCompose(done -> (CompletableFuture<?>) call.get()));
+
+        TaskLease task = await(queue.takeAsync());
+        assertFirstDelivery(task, Bytes.utf8("1"));
+        await(task.doneAsync());
+        time().advance(Duration.ofSeconds(6));
+
+        assertThat(fixture().audit()).isEqualTo(idle);
+    }
+
+    @Test
     void takeWithAnUnknownOutcomeIsUndoneAndRepeated() {
         TaskQueue queue = altered().taskQueue(NAME);
         put(queue, 1);
@@ -253,6 +271,22 @@ final class TaskFaultTest extends RecipeContract {
         assertThat(fixture().audit()).isEqualTo(idle);
         put(queue, 1);
         assertFirstDelivery(await(queue.takeAsync()), Bytes.utf8("0"));
+    }
+
+    @Test
+    void idleConsumerLeavesOnceNoTaskHasADelay() {
+        TaskQueue queue = open("a").taskQueue(NAME);
+        ServiceState idle = fixture().audit();
+        put(queue, 1);
+        await(await(queue.takeAsync()).closeAsync());
+        await(await(queue.takeAsync()).closeAsync());
+        time().advance(Duration.ofSeconds(11));
+        assertThat(fixture().audit()).isNotEqualTo(idle);
+
+        await(queue.deleteAsync(await(queue.viewAsync()).waiting().get(0)));
+        time().advance(Duration.ofSeconds(6));
+
+        assertThat(fixture().audit()).isEqualTo(idle);
     }
 
     @Test
