@@ -1,6 +1,7 @@
 package io.quorate;
 
 import static io.quorate.internal.Printable.printable;
+import static java.util.Objects.requireNonNull;
 
 import io.quorate.internal.TicketSyntax;
 import java.util.ArrayList;
@@ -60,12 +61,13 @@ public record Commit(List<Guard> guards, List<Op> ops) {
 
         /** Adds a condition. */
         public Builder guard(Guard guard) {
-            guards.add(guard);
+            guards.add(requireNonNull(guard, "guard"));
             return this;
         }
 
         /** Adds an operation. */
         public Builder op(Op op) {
+            requireNonNull(op.key(), "key");
             ops.add(op);
             return this;
         }

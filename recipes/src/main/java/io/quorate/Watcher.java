@@ -85,7 +85,10 @@ public interface Watcher<T> extends AutoCloseable {
      */
     Duration age();
 
-    /** Stops watching. The last state remains. Idempotent, callable by any thread; does not wait. */
+    /**
+     * Stops watching, and drops changes that listeners have not received yet. The last state remains. Idempotent,
+     * callable by any thread; does not wait.
+     */
     @Override
     void close();
 

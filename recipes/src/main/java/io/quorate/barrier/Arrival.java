@@ -49,13 +49,15 @@ public interface Arrival extends RecipeHandle {
 
     /**
      * Leaves without blocking, as {@link #leave} does. The future completes on the callback executor as soon as the
-     * outcome is certain. Cancelling it gives up waiting, which breaks the round.
+     * outcome is certain, and at most an operation timeout after the timeout. Cancelling it gives up waiting, which
+     * breaks the round.
      */
     CompletableFuture<Void> leaveAsync(Duration timeout);
 
     /**
      * Breaks the round, unless all parties have left. That includes a round in which this party still waits in
-     * {@link #leaveAsync}. Waits neither for the others nor for the backend. Idempotent.
+     * {@link #leaveAsync}, whose future then fails with {@link OutcomeUnknownException}. Waits neither for the others
+     * nor for the backend. Idempotent.
      */
     @Override
     void close();

@@ -66,8 +66,8 @@ public interface DistributedBarrier {
 
     /**
      * Enters without blocking, as {@link #enter} does. The future completes on the callback executor as soon as the
-     * outcome is certain, which may be later than the timeout if the backend is down. Cancelling it gives up; if the
-     * others have entered, their round is broken.
+     * outcome is certain, and at most an operation timeout after the timeout. Cancelling it gives up; if the others
+     * have entered, their round is broken.
      */
     CompletableFuture<Arrival> enterAsync(Duration timeout);
 

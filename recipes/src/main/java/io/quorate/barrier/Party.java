@@ -101,7 +101,7 @@ final class Party extends Recipe implements Arrival {
         this.ticket = new PartyTicket(context, serialExecutor(), queue, parties, new TicketEvents());
         this.watch = new PersistentWatch(context, serialExecutor(), queue, Watch.Scope.SUBTREE, new WatchEvents());
         this.projection = new BarrierProjection(queue);
-        this.timeout = new StageTimeout(context, newTimer(), this::whyLate, this::timedOut);
+        this.timeout = new StageTimeout(context, newTimer(), this::whyLate, this::timedOut, this::end);
     }
 
     // ---- calls of the user
@@ -198,6 +198,11 @@ final class Party extends Recipe implements Arrival {
     private QuorateException whyClosed() {
         try {
             context().ensureOpen();
+            if (stage == Stage.LEAVING) {
+                // The last party may be closing the round at this moment.
+                return new OutcomeUnknownException(
+                        "this party of " + this + " was closed while it was leaving; the others may have left", null);
+            }
             return new RoundBrokenException(toString(), "this party was closed before all had left");
         } catch (SessionClosedException clientIsClosed) {
             return clientIsClosed;

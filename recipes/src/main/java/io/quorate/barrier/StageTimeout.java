@@ -1,11 +1,13 @@
 package io.quorate.barrier;
 
+import io.quorate.OutcomeUnknownException;
 import io.quorate.TimeoutExceededException;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.Timer;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +24,7 @@ final class StageTimeout {
     private final Timer timer;
     private final Supplier<String> reason;
     private final Runnable onTimeout;
+    private final Consumer<OutcomeUnknownException> onNoOutcome;
 
     private String what = "";
     private Duration timeout = Duration.ZERO;
@@ -34,12 +37,19 @@ final class StageTimeout {
      * Creates a timeout that is not running.
      *
      * @param reason says why the stage has not ended, for the message
+     * @param onNoOutcome called if the stage has still not ended an operation timeout after {@code onTimeout}
      */
-    StageTimeout(RecipeContext context, Timer timer, Supplier<String> reason, Runnable onTimeout) {
+    StageTimeout(
+            RecipeContext context,
+            Timer timer,
+            Supplier<String> reason,
+            Runnable onTimeout,
+            Consumer<OutcomeUnknownException> onNoOutcome) {
         this.context = context;
         this.timer = timer;
         this.reason = reason;
         this.onTimeout = onTimeout;
+        this.onNoOutcome = onNoOutcome;
     }
 
     /**
@@ -66,7 +76,15 @@ final class StageTimeout {
     private void expireAfter(Duration delay) {
         timer.set(delay, () -> {
             isDeferred = false;
-            exceeded = new TimeoutExceededException(what, timeout, reason.get());
+            TimeoutExceededException late = new TimeoutExceededException(what, timeout, reason.get());
+            exceeded = late;
+            timer.set(
+                    context.operationTimeout(),
+                    () -> onNoOutcome.accept(new OutcomeUnknownException(
+                            "the time for " + what
+                                    + " is over, and the backend did not confirm that this party has given up;"
+                                    + " do not rely on this round",
+                            late)));
             onTimeout.run();
         });
     }

@@ -81,8 +81,11 @@ final class Acquisition<T> {
     CompletableFuture<T> begin() {
         result.whenComplete((value, failure) -> {
             if (!delivered) {
-                observer.notGranted();
-                end();
+                try {
+                    observer.notGranted();
+                } finally {
+                    end();
+                }
             }
         });
         attempt();
@@ -266,7 +269,12 @@ final class Acquisition<T> {
             if (areHeld(all)) {
                 over = true;
                 held.set(true);
-                observer.granted(all.get(0).token(), othersInQueue());
+                try {
+                    observer.granted(all.get(0).token(), othersInQueue());
+                } catch (Throwable e) {
+                    releaseAndFail(all, Failures.of(e));
+                    return;
+                }
                 complete(all);
             } else if (giveUp()) {
                 // One of them was lost during the wait for the others.

@@ -1,5 +1,7 @@
 package io.quorate.lease;
 
+import static java.util.Objects.requireNonNull;
+
 import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.QuorateException;
@@ -370,9 +372,16 @@ final class LocalQueue implements QueueTracker.Listener {
         SettingWatch current = setting;
         Optional<Entry> known = current == null ? Optional.empty() : current.current();
         try {
-            return waiter.rule.evaluate(
+            Decision decision = waiter.rule.evaluate(
                     new QueueState(waiter.ticket().place().label(), ahead, tracker.sharing(), known));
-        } catch (RuntimeException e) {
+            if (current == null
+                    && decision instanceof Decision.Blocked blocking
+                    && blocking.blockers().isEmpty()) {
+                throw new IllegalStateException(
+                        "the rule blocks a ticket by no other one, and the queue has no setting");
+            }
+            return requireNonNull(decision, "the decision of the rule");
+        } catch (Throwable e) {
             // The rule may be the user's. Its ticket must not stay and block all others.
             return Decision.refused(Failures.of(e));
         }

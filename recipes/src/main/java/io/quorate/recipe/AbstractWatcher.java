@@ -102,7 +102,11 @@ public abstract class AbstractWatcher<T> extends Recipe implements Watcher<T> {
 
     /** Adds a listener of states, which receives the latest one first. */
     final Subscription onState(Consumer<? super T> listener) {
-        return listeners.add(listener);
+        return listeners.add(state -> {
+            if (!isClosed()) {
+                listener.accept(state);
+            }
+        });
     }
 
     @Override

@@ -2,9 +2,11 @@ package io.quorate.recipe;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.BackendUnavailableException;
 import io.quorate.Key;
 import io.quorate.QuorateException;
 import io.quorate.Subscription;
+import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Watches one key from session to session: when a session ends, the watch continues on the client's next one.
@@ -28,7 +31,10 @@ public final class PersistentWatch {
 
     /** Receives the updates of the watch, on its executor. */
     public interface Listener {
-        /** Brings the view up to date. An initial batch carries the whole state. */
+        /**
+         * Brings the view up to date. An initial batch carries the whole state. If this method throws, the watch begins
+         * again after a pause.
+         */
         void onBatch(WatchBatch batch);
 
         /** Reports a session, before its first batch. The entries that an earlier session owned are gone. */
@@ -40,6 +46,8 @@ public final class PersistentWatch {
         /** Reports that the client or its backend is closed. Nothing follows. */
         void onClosed(QuorateException cause);
     }
+
+    private static final Logger log = EscapingLogger.of(PersistentWatch.class);
 
     private final Executor executor;
     private final Key key;
@@ -124,6 +132,8 @@ public final class PersistentWatch {
         private final Session session;
         private final AtomicReference<@Nullable WatchBatch> pending = new AtomicReference<>();
 
+        private boolean isAbandoned;
+
         Batches(Session session) {
             this.session = session;
         }
@@ -139,18 +149,38 @@ public final class PersistentWatch {
 
         private void deliver() {
             WatchBatch batch = pending.getAndSet(null);
-            if (sessions.isClosed() || batch == null) {
+            if (sessions.isClosed() || isAbandoned || batch == null) {
                 return;
             }
             needsLatest = true;
-            sessions.succeeded();
             current = session;
-            listener.onBatch(batch);
+            try {
+                listener.onBatch(batch);
+                sessions.succeeded();
+            } catch (Throwable e) {
+                watchAgain(e);
+            }
+        }
+
+        /** The listener has missed a batch, so it needs the whole state again. */
+        private void watchAgain(Throwable cause) {
+            log.error("A change of {} could not be applied; it is read again", key, cause);
+            isAbandoned = true;
+            if (watch != null) {
+                watch.close();
+                watch = null;
+            }
+            sessions.retry(
+                    new BackendUnavailableException("a change of " + key + " could not be applied: " + cause, cause));
         }
 
         @Override
         public void onEnd(QuorateException cause) {
-            executor.execute(() -> ended(cause));
+            executor.execute(() -> {
+                if (!isAbandoned) {
+                    ended(cause);
+                }
+            });
         }
 
         private void ended(QuorateException cause) {

@@ -39,6 +39,9 @@ public abstract class Recipe implements RecipeHandle {
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
+    /** The last exception that a task of the serial executor has thrown. */
+    private final AtomicReference<@Nullable Throwable> uncaught = new AtomicReference<>();
+
     // Confined to the serial executor.
     private final List<Timer> timers = new ArrayList<>();
 
@@ -52,7 +55,7 @@ public abstract class Recipe implements RecipeHandle {
         this.context = host.context();
         this.name = requireNonNull(name, "name");
         this.description = printable(requireNonNull(kind, "kind") + " '" + name + "'");
-        this.serialExecutor = new SerialExecutor(description, Runnable::run);
+        this.serialExecutor = new SerialExecutor(description, Runnable::run, uncaught::set);
         this.callbacks = new SerialExecutor(description, context.callbackExecutor());
     }
 
@@ -91,9 +94,13 @@ public abstract class Recipe implements RecipeHandle {
         return context.mayBlock();
     }
 
-    /** Returns the state between start and close; {@link RecipeState#ACTIVE} by default. Any thread may call it. */
+    /**
+     * Returns the state between start and close. Any thread may call it. By default the recipe is
+     * {@link RecipeState#ACTIVE} until a task of its serial executor throws, and {@link RecipeState#DEGRADED} from then
+     * on, with that exception as its {@link #lastFailure()}.
+     */
     protected RecipeState runningState() {
-        return RecipeState.ACTIVE;
+        return uncaught.get() == null ? RecipeState.ACTIVE : RecipeState.DEGRADED;
     }
 
     /**
@@ -193,7 +200,7 @@ public abstract class Recipe implements RecipeHandle {
 
     @Override
     public Optional<Throwable> lastFailure() {
-        return Optional.empty();
+        return Optional.ofNullable(uncaught.get());
     }
 
     @Override

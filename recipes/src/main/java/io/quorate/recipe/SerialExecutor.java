@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -23,6 +24,7 @@ public final class SerialExecutor implements Executor {
 
     private final String name;
     private final Executor executor;
+    private final Consumer<Throwable> onFailure;
     private final ReentrantLock lock = new ReentrantLock();
     private final Queue<Runnable> tasks = new ArrayDeque<>();
 
@@ -36,6 +38,11 @@ public final class SerialExecutor implements Executor {
      * @param executor lends its threads; {@code Runnable::run} uses those that submit the tasks
      */
     public SerialExecutor(String name, Executor executor) {
+        this(name, executor, failure -> {});
+    }
+
+    SerialExecutor(String name, Executor executor, Consumer<Throwable> onFailure) {
+        this.onFailure = onFailure;
         this.name = requireNonNull(name, "name");
         this.executor = requireNonNull(executor, "executor");
     }
@@ -88,6 +95,7 @@ public final class SerialExecutor implements Executor {
                     task.run();
                 } catch (Throwable e) {
                     log.error("A callback of {} threw", name, e);
+                    onFailure.accept(e);
                 }
             }
         }

@@ -87,6 +87,40 @@ final class BarrierOutageTest extends RecipeContract {
                 .hasMessageMatching(".*these parties are gone: ben(;.*)?");
     }
 
+    // ---- unknown outcomes
+
+    @Test
+    void asynchronousCallsEndWhileTheBackendIsDown() {
+        Quorate ana = open("ana", Duration.ofSeconds(30));
+        CompletableFuture<Arrival> entering = arrive(ana, 2);
+        await(arrive(open("ben"), 2));
+        Arrival arrival = await(entering);
+        Session session = session(ana);
+        fixture().cut(session);
+
+        List<CompletableFuture<?>> calls =
+                List.of(arrival.leaveAsync(SECOND), ana.barrier("other", 2).enterAsync(SECOND));
+        ((ModelFixture) fixture()).time().advance(Duration.ofSeconds(12));
+
+        for (CompletableFuture<?> call : calls) {
+            assertThat(call).isDone();
+            assertThatThrownBy(() -> await(call)).isInstanceOf(OutcomeUnknownException.class);
+        }
+        fixture().restore(session);
+    }
+
+    @Test
+    void partyThatIsClosedWhileLeavingKnowsNoOutcome() {
+        CompletableFuture<Arrival> ana = arrive(open("ana"), 2);
+        Arrival ben = await(arrive(open("ben"), 2));
+        var unused = await(ana).leaveAsync(LONG);
+
+        CompletableFuture<Void> leaving = ben.leaveAsync(LONG);
+        ben.close();
+
+        assertThatThrownBy(() -> await(leaving)).isInstanceOf(OutcomeUnknownException.class);
+    }
+
     // ---- requests
 
     @Test

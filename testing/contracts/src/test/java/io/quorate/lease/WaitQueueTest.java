@@ -69,6 +69,40 @@ final class WaitQueueTest extends RecipeContract {
     }
 
     @Test
+    @SuppressWarnings("NullAway") // A user's build may not check that.
+    void ruleWithoutAUsableDecisionLeavesNoTicket() {
+        Quorate client = open("a");
+        GrantRule asserting = queue -> {
+            throw new AssertionError("a bug in the rule");
+        };
+        for (GrantRule rule :
+                List.<GrantRule>of(asserting, queue -> null, queue -> GrantRule.Decision.blockedBy(List.of()))) {
+            WaitQueue broken = WaitQueue.of(client, ROOT, "blue", rule);
+
+            assertThatThrownBy(() -> await(broken.acquireAsync())).hasMessageContaining("rule");
+        }
+
+        assertThat(await(WaitQueue.builder("blue", QUEUE).build(client).acquireAsync())
+                        .isHeld())
+                .isTrue();
+    }
+
+    @Test
+    void observerThatThrowsReleasesTheTicket() {
+        WaitQueue queue = WaitQueue.builder("blue", QUEUE).build(open("a"));
+        WaitQueue.Attempt attempt = queue.attempt(new WaitQueue.Observer() {
+            @Override
+            public void granted(long token, int others) {
+                throw new IllegalStateException("a bug in the observer");
+            }
+        });
+
+        assertThatThrownBy(() -> await(attempt.lease())).hasRootCauseMessage("a bug in the observer");
+
+        assertThat(await(queue.acquireAsync()).isHeld()).isTrue();
+    }
+
+    @Test
     void wrapperThatThrowsReleasesTheTicket() {
         WaitQueue queue = WaitQueue.builder("blue", QUEUE).build(open("a"));
         Acquirable<LockLease> broken = queue.wrapping(ticket -> {
