@@ -236,6 +236,60 @@ final class BreakerTimesTest extends RecipeContract {
         assertThat(breaker).hasToString("circuit breaker 'payments'");
     }
 
+    @Test
+    void listenerSeesTheWaitEndWithoutASessionOrACall() {
+        model.stopService();
+        CircuitBreaker breaker = CircuitBreaker.of(openLazily("a"), NAME, OPTIONS);
+        List<State> states = new ArrayList<>();
+        breaker.onChange(change -> states.add(change.to()));
+        fail(breaker);
+
+        pass(9);
+
+        assertThat(states).containsExactly(State.CLOSED, State.OPEN, State.HALF_OPEN);
+        model.startService();
+    }
+
+    @Test
+    void callsDriveTheBreakerOfAClosedClient() {
+        Quorate client = client();
+        CircuitBreaker breaker = breaker(client);
+        await(client.closeAsync());
+        breaker.reconfigure(OPTIONS.toBuilder().openCircuitDuration(SLOW).build());
+        pass(1);
+        fail(breaker);
+        pass(Duration.ofMillis(999));
+        assertThat(breaker.view().state()).as("it judges once a second").isEqualTo(State.CLOSED);
+        pass(Duration.ofMillis(1));
+        assertThat(breaker.view().state()).isEqualTo(State.OPEN);
+
+        pass(SLOW);
+
+        assertThat(breaker.tryAcquirePermission())
+                .as("the call that notices the end of the wait")
+                .isEmpty();
+        breaker.acquirePermission().onSuccess();
+        assertThat(breaker.view().state()).isEqualTo(State.CLOSED);
+        assertThat(breaker.view().window()).as("the old failures are forgotten").isEqualTo(CallCounts.NONE);
+    }
+
+    @Test
+    void overrideEndsTheDecisionOfASingleInstance() {
+        CircuitBreaker breaker = breaker(client());
+        breaker.reconfigure(OPTIONS.toBuilder()
+                .minimumVotingInstances(2)
+                .openCircuitDuration(Duration.ofHours(1))
+                .build());
+        trip(breaker);
+        assertThat(breaker.view().authority()).isEqualTo(Authority.INSTANCE);
+
+        await(breaker.overrideAsync(ManualOverride.disabled("repair", Duration.ofSeconds(1))));
+
+        pass(3);
+        assertThat(breaker.view().override()).isEmpty();
+        assertThat(breaker.view().state()).isEqualTo(State.CLOSED);
+    }
+
     private Quorate client() {
         return open("a", options -> options.listener(events::add));
     }
@@ -246,10 +300,14 @@ final class BreakerTimesTest extends RecipeContract {
         return breaker;
     }
 
-    private void trip(CircuitBreaker breaker) {
+    private static void fail(CircuitBreaker breaker) {
         for (int i = 0; i < OPTIONS.requestVolumeThreshold(); i++) {
             breaker.acquirePermission().onError(new IOException("the service is down"));
         }
+    }
+
+    private void trip(CircuitBreaker breaker) {
+        fail(breaker);
         eventually(() -> breaker.view().state() == State.OPEN, "the breaker opens");
     }
 

@@ -9,11 +9,13 @@ import io.quorate.Commit;
 import io.quorate.Quorate;
 import io.quorate.QuorateListener;
 import io.quorate.SessionId;
+import io.quorate.Subscription;
 import io.quorate.config.ConfigPublisher.Content;
 import io.quorate.config.ConfigPublisher.Publication;
 import io.quorate.config.ConfigPublisher.Status;
 import io.quorate.config.ConfigSnapshot.Origin;
 import io.quorate.config.ConfigWatcher.Rejection;
+import io.quorate.recipes.testing.ImposedLimit;
 import io.quorate.spi.testing.BackendFixture;
 import io.quorate.spi.testing.ModelFixture;
 import io.quorate.testing.RecipeContract;
@@ -211,6 +213,30 @@ final class ConfigOperatorTest extends RecipeContract {
 
         assertThatThrownBy(watcher::current)
                 .hasMessageContaining("revision " + revision + " from BACKEND was refused: min is above max");
+    }
+
+    @Test
+    void lastGoodFileServesAtOnceIfTheBackendRefuses() throws IOException {
+        Path file = overrides.resolveSibling("last-good");
+        Quorate operator = open("operator");
+        ConfigPublisher publisher = operator.configPublisher(NAME);
+        publish(operator, limits(1, 2));
+        new LastGoodConfig(file, NAME).write(await(publisher.currentAsync()));
+        ImposedLimit limit = new ImposedLimit(ImposedLimit.Kind.WATCHES);
+        Quorate client = open(limit.backend(model), options("a"));
+        Subscription reached = limit.reach(model, client, 0);
+
+        ConfigWatcher<Limits> watcher =
+                watcher().lastGoodFile(file).fallbackDelay(Duration.ofDays(1)).start(client);
+
+        settle();
+        assertThat(watcher.current().origin()).isEqualTo(Origin.LAST_GOOD_FILE);
+        reached.close();
+        eventually(() -> watcher.current().origin() == Origin.BACKEND, "the backend confirms the file");
+        settle();
+        assertThat(await(publisher.statusAsync()).instances())
+                .extracting(Status.Instance::origin)
+                .containsExactly(Optional.of(Origin.BACKEND));
     }
 
     private ConfigWatcher.Builder<Limits> watcher() {

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
 import io.quorate.Commit;
+import io.quorate.CommitFailedException;
 import io.quorate.Key;
 import io.quorate.Op;
 import io.quorate.Quorate;
+import io.quorate.TooLargeException;
 import io.quorate.config.ConfigPublisher.Publication;
 import io.quorate.spi.Backend;
 import io.quorate.spi.testing.BackendFixture;
@@ -144,6 +146,32 @@ final class LargePublishTest extends RecipeContract {
         await(other.closeAsync());
         publish(publisher, many("b"));
         assertThat(model.service().keys()).doesNotContain(slot, archive).contains(foreign);
+    }
+
+    @Test
+    void valueBeyondTheLimitIsRefusedBeforeAnyCommit() {
+        ConfigPublisher publisher = publisher();
+        ConfigEntries entries =
+                keys(1, "x".repeat(model.backend().capabilities().maxValueBytes() + 1));
+
+        assertThatThrownBy(() -> publish(publisher, entries)).isInstanceOf(TooLargeException.class);
+
+        assertThat(commits).isEmpty();
+    }
+
+    @Test
+    void publishThatAlwaysConflictsEnds() {
+        ConfigPublisher publisher = publisher();
+        publish(publisher, keys(1, "small"));
+        Key outdated = KEYS.history().child(PublicationRecord.nameOf(1));
+        await(open("other")
+                .commitAsync(
+                        Commit.builder().create(outdated.child("foreign"), null).build()));
+        for (int i = 1; i < ConfigUpdate.HISTORY_LIMIT; i++) {
+            publish(publisher, keys(1, "" + i));
+        }
+
+        assertThatThrownBy(() -> publish(publisher, keys(1, "last"))).isInstanceOf(CommitFailedException.class);
     }
 
     private ConfigPublisher publisher() {
