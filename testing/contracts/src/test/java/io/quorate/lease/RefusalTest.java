@@ -85,6 +85,20 @@ final class RefusalTest extends ModelClients {
     }
 
     @Test
+    void revocationRequestIsRepeatedIfItsQueueHasJustVanished() throws InterruptedException {
+        DistributedLock lock = openAltered().lock(NAME);
+        lock.acquire();
+        altered.put("commit", call -> () -> {
+            fixture().deleteRaw(DistributedLock.ROOT.child(NAME));
+            return call.get();
+        });
+
+        assertThat(lock.requestRevocation("maintenance"))
+                .as("the holders that are left")
+                .isZero();
+    }
+
+    @Test
     void refusedRevocationRequestFails() throws InterruptedException {
         DistributedLock lock = openAltered().lock(NAME);
         lock.acquire();

@@ -135,6 +135,8 @@ final class WaitQueueTest extends RecipeContract {
         assertThatIllegalArgumentException().isThrownBy(() -> builder.label("Cat"));
         assertThatIllegalArgumentException().isThrownBy(() -> builder.field("owner", "b"));
         assertThatIllegalArgumentException().isThrownBy(() -> queue.withLabel(""));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> queue.requestRevocation("x".repeat(Contended.MAX_REASON + 1)));
         assertThatIllegalArgumentException().isThrownBy(() -> queue.togetherWith(List.of(QUEUE)));
     }
 

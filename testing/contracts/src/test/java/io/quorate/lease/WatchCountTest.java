@@ -55,8 +55,9 @@ final class WatchCountTest extends ModelClients {
     }
 
     @Test
-    void watchForRevocationRequestsEndsWithItsLease() throws InterruptedException {
+    void watchesForRevocationRequestsEndWithTheirLease() throws InterruptedException {
         LockLease lease = open("a").lock("orders").acquire();
+        lease.onRevokeRequested(request -> {});
         lease.onRevokeRequested(request -> {});
         settle();
 

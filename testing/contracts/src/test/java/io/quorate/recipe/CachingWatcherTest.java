@@ -275,6 +275,8 @@ final class CachingWatcherTest extends ModelClients {
             endings.get(i).run();
             settle();
             assertThat(watcher.lastFailure()).isPresent();
+            assertThat(watcher.isConnected()).isFalse();
+            assertThat(watcher.age()).isPositive();
             time().advance(Duration.ofMillis(100));
             assertThat(watcher.isConnected())
                     .as("each success resets the pause")
