@@ -290,6 +290,19 @@ final class BreakerTimesTest extends RecipeContract {
         assertThat(breaker.view().state()).isEqualTo(State.CLOSED);
     }
 
+    @Test
+    void firstInstanceThatFailsWaitsForTheCallsOfOthers() {
+        CircuitBreaker breaker = breaker(client());
+        breaker.reconfigure(OPTIONS.toBuilder().minimumVotingInstances(0).build());
+
+        fail(breaker);
+
+        pass(Duration.ofMillis(1_090));
+        assertThat(breaker.view().state()).isEqualTo(State.CLOSED);
+        pass(Duration.ofMillis(1_050));
+        assertThat(breaker.view().epoch()).isOne();
+    }
+
     private Quorate client() {
         return open("a", options -> options.listener(events::add));
     }
