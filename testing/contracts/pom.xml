@@ -144,8 +144,8 @@
                   <avoidCallsTo>
                     <package>org.slf4j</package>
                   </avoidCallsTo>
-                  <!-- Tests in virtual time take milliseconds, so a mutant that needs this much longer is in an endless loop. -->
-                  <timeoutConstant>2000</timeoutConstant>
+                  <!-- Tests in virtual time take milliseconds, so a mutant that needs this much longer is in an endless loop. A new JVM needs seconds. -->
+                  <timeoutConstant>8000</timeoutConstant>
                   <timeoutFactor>2</timeoutFactor>
                   <threads>${mutate.threads}</threads>
                   <verbosity>NO_SPINNER</verbosity>
