@@ -38,7 +38,7 @@ final class UnconfirmedChangeTest {
     }
 
     @Test
-    void unconfirmedOverrideOfABreakerMayHaveHappened() {
+    void unsentOverrideOfABreakerIsWithdrawnAfterTheTimeout() throws InterruptedException {
         try (VirtualEnsemble ensemble = VirtualEnsemble.start(3)) {
             VirtualClient client = ensemble.client("client");
             CircuitBreaker breaker = client.quorate().circuitBreaker("payments");
@@ -46,10 +46,11 @@ final class UnconfirmedChangeTest {
 
             ManualOverride override = ManualOverride.forcedOpen("maintenance", Duration.ofHours(1));
             assertUnknownWhileCutOff(ensemble, client, () -> breaker.override(override));
-            assertThat(breaker.view().override()).isPresent();
-
-            assertUnknownWhileCutOff(ensemble, client, breaker::clearOverride);
             assertThat(breaker.view().override()).isEmpty();
+
+            breaker.override(override);
+            assertUnknownWhileCutOff(ensemble, client, breaker::clearOverride);
+            assertThat(breaker.view().override()).isPresent();
         }
     }
 
