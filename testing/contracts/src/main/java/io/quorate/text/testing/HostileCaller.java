@@ -180,6 +180,10 @@ final class HostileCaller {
 
     /** Returns the result, or null if the call failed, as most do: the recorder looks at the exception. */
     private @Nullable Object call(Executable member, @Nullable Object target) {
+        if (member instanceof Constructor<?>
+                && Modifier.isAbstract(member.getDeclaringClass().getModifiers())) {
+            return null;
+        }
         Object[] arguments =
                 Arrays.stream(member.getParameters()).map(this::sample).toArray();
         try {

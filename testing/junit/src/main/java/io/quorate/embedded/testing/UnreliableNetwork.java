@@ -93,7 +93,7 @@ final class UnreliableNetwork implements Network {
 
     // ---- faults
 
-    /** Cuts a direction until {@link #healAll} has been called equally often. */
+    /** Cuts a direction until {@link #reconnect} has been called equally often. */
     void cut(int from, int to) {
         way(from, to).cuts++;
     }
