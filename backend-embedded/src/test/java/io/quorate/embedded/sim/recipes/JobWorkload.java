@@ -325,6 +325,12 @@ final class JobWorkload implements Workload {
         faultsEnd = trueTime();
     }
 
+    /** Up to 100 due times wait for a late run. They run one by one, between requested runs and restarts. */
+    @Override
+    public long backlogMicros() {
+        return 100 * 500_000L;
+    }
+
     @Override
     public boolean hasProgressed() {
         return hasRunSince && unexplained().isEmpty();

@@ -220,7 +220,8 @@ enum RecipeBug {
     /** An instance with an old view of a job overwrites what others have claimed since. */
     CLAIM_OVERWRITES_A_LATER_ONE(Source.JOB_ENTRY, "commit.update(found, value)", "commit.update(key, value)"),
     /** Completed due times are not stored. */
-    CLAIMED_DUE_TIME_IS_FORGOTTEN(Source.SWEEP, "record = record.withDecidedUntil(position);", ""),
+    CLAIMED_DUE_TIME_IS_FORGOTTEN(
+            Source.DUE_TIMES, "claimed(record.withOverdue(overdue.subList(1, overdue.size())),", "claimed(record,"),
     /** A clock that was set back determines the next due times. */
     CLOCK_DECIDES_WHAT_HAS_RUN(
             Source.JOB,

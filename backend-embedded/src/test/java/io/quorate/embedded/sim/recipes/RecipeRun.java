@@ -114,7 +114,9 @@ public final class RecipeRun {
         restoreLater();
         expect(
                 () -> workloads.stream().allMatch(Workload::hasProgressed),
-                engine.patience() + CLEAN_END_MICROS,
+                engine.patience()
+                        + CLEAN_END_MICROS
+                        + workloads.stream().mapToLong(Workload::backlogMicros).sum(),
                 "Progress",
                 () -> workloads.stream()
                         .filter(workload -> !workload.hasProgressed())

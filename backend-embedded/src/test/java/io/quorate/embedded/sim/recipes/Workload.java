@@ -20,4 +20,9 @@ interface Workload {
 
     /** Checks the conditions that apply after all clients are closed. */
     default void checkEnd() {}
+
+    /** Returns the further time in microseconds that work from the time of the faults may take. */
+    default long backlogMicros() {
+        return 0;
+    }
 }
