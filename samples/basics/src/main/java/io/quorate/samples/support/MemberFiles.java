@@ -94,4 +94,9 @@ public record MemberFiles(Path directory, List<ServerSocket> reservations) imple
             }
         }
     }
+
+    @Override
+    public String toString() {
+        return "the files of the members";
+    }
 }

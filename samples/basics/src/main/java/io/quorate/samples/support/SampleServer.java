@@ -104,4 +104,10 @@ public record SampleServer(String uri, Duration sessionTimeout, List<AutoCloseab
             paths.sorted().map(Path::toFile).forEach(File::deleteOnExit);
         }
     }
+
+    /** Leaves out the URI, which may contain a password. */
+    @Override
+    public String toString() {
+        return "the server of the sample";
+    }
 }
