@@ -192,7 +192,13 @@ final class QuorateLockRegistryTest {
         first.start();
         await().until(() -> first.getContext().isLeader());
         LockRegistryLeaderInitiator second = initiator(other);
+        // It must stay in the queue. Otherwise the first one may come back before it and lead again.
+        second.setHeartBeatMillis(60_000);
         second.start();
+        await().until(() -> !client.lock("spring-integration/leader")
+                .view()
+                .waiters()
+                .isEmpty());
 
         faults.expire(client);
         await().until(() -> second.getContext().isLeader());
