@@ -212,7 +212,9 @@ final class ShardFailures {
         Failure failure = failures.computeIfAbsent(shard, first -> new Failure(cause));
         failure.timer.cancel();
         failure.cause = cause;
-        failure.inARow = now - failure.lastNanos < STABLE_NANOS ? Math.min(failure.inARow + 1, MAX_FAILURES) : 1;
+        // Time alone is no recovery: the process may have been paused.
+        boolean isInARow = failure.isFailing || now - failure.lastNanos < STABLE_NANOS;
+        failure.inARow = isInARow ? Math.min(failure.inARow + 1, MAX_FAILURES) : 1;
         failure.lastNanos = now;
         failure.isFailing = true;
         if (!failure.isDeclined && (declinesAtOnce || failure.inARow == MAX_FAILURES)) {
