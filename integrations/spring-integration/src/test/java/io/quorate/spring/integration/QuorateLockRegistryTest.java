@@ -195,10 +195,8 @@ final class QuorateLockRegistryTest {
         // It must stay in the queue. Otherwise the first one may come back before it and lead again.
         second.setHeartBeatMillis(60_000);
         second.start();
-        await().until(() -> !client.lock("spring-integration/leader")
-                .view()
-                .waiters()
-                .isEmpty());
+        await().until(() ->
+                !client.lock("spring-integration/leader").view().waiters().isEmpty());
 
         faults.expire(client);
         await().until(() -> second.getContext().isLeader());
