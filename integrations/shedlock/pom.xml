@@ -71,7 +71,7 @@
               <goal>test</goal>
             </goals>
             <configuration>
-              <skip>${test.quick}</skip>
+              <skipTests>${test.quick}</skipTests>
               <test>QuorateLockProviderTest</test>
               <reportNameSuffix>${shedlock.oldest}</reportNameSuffix>
               <classpathDependencyExcludes>

@@ -205,7 +205,7 @@
               <goal>test</goal>
             </goals>
             <configuration>
-              <skip>${test.quick}</skip>
+              <skipTests>${test.quick}</skipTests>
               <reportNameSuffix>spring-boot-${spring-boot.version}</reportNameSuffix>
               <excludes>
                 <exclude>**/ArchitectureTest.java</exclude>

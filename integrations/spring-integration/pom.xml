@@ -52,7 +52,7 @@
               <goal>test</goal>
             </goals>
             <configuration>
-              <skip>${test.quick}</skip>
+              <skipTests>${test.quick}</skipTests>
               <test>QuorateLockRegistryTest,QuorateLeaderInitiatorTest</test>
               <reportNameSuffix>${spring.integration.oldest}</reportNameSuffix>
               <classpathDependencyExcludes>
