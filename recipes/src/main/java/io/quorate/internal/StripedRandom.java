@@ -1,5 +1,7 @@
 package io.quorate.internal;
 
+import java.util.concurrent.atomic.AtomicLong;
+
 /**
  * Pseudo-random numbers for choices on the path of each call.
  *
@@ -18,18 +20,22 @@ public final class StripedRandom {
 
     private final long[] states = new long[(STRIPES + 1) * SPACING];
 
-    /** Creates it; the same seed gives the same numbers. */
+    private final AtomicLong nextSeed;
+
+    /**
+     * Creates a generator. With the same seed, the first thread that uses it gets the same numbers, whatever its id.
+     */
     public StripedRandom(long seed) {
-        for (int stripe = 0; stripe < STRIPES; stripe++) {
-            states[(stripe + 1) * SPACING] = mixed(seed + stripe);
-        }
+        this.nextSeed = new AtomicLong(seed);
     }
 
     /** Returns the next number of the calling thread. All its bits are random. */
     public long next() {
         int stripe = (int) Thread.currentThread().getId() & (STRIPES - 1);
         int at = (stripe + 1) * SPACING;
-        long state = states[at] + STEP;
+        long last = states[at];
+        // Sequences get their seeds in the order of first use. Thread ids differ between runs, and must not matter.
+        long state = (last == 0 ? mixed(nextSeed.getAndIncrement()) : last) + STEP;
         states[at] = state;
         return mixed(state);
     }
