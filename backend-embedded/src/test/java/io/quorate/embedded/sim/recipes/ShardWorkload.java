@@ -12,11 +12,13 @@ import io.quorate.shard.Shard;
 import io.quorate.shard.ShardOwner;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,9 +40,9 @@ final class ShardWorkload implements Workload {
     private static final Key ROOT = Key.of("/shards").child(NAME);
     private static final Key PLAN = ROOT.child("plan");
 
-    /** Longer than any schedule. */
     private static final Duration SHORT_GRACE = Duration.ofMillis(300);
 
+    /** Longer than any schedule. */
     private static final Duration LONG_GRACE = Duration.ofHours(1);
 
     private final SimulatedEngine engine;
@@ -316,21 +318,27 @@ final class ShardWorkload implements Workload {
             // Only the broken instance has this number of shards, until the deployment continues.
             return true;
         }
-        int served = (int) parts.stream().filter(Part::isServed).count();
-        if (fitting.isEmpty() || served != shards - reservedForAbsentNames(plan)) {
+        // An owner keeps a shard until its successor competes for it. So a reserved shard may be served, too.
+        Set<Integer> reserved = reservedForAbsentNames(plan);
+        if (fitting.isEmpty()
+                || parts.stream()
+                        .anyMatch(part -> !reserved.contains(part.index) && part.isServed() != (part.index < shards))) {
             return false;
         }
+        int served = shards - reserved.size();
         int weights = fitting.stream().mapToInt(Instance::weight).sum();
         return fitting.stream().anyMatch(instance -> isBroken(instance.client))
                 || fitting.stream().allMatch(instance -> {
-                    int size = requireNonNull(instance.owner).shards().size();
-                    return Math.abs(size * weights - served * instance.weight()) < weights;
+                    long size = requireNonNull(instance.owner).shards().stream()
+                            .filter(shard -> !reserved.contains(shard.index()))
+                            .count();
+                    return Math.abs(size * weights - (long) served * instance.weight()) < weights;
                 });
     }
 
-    /** Counts the shards that rightly wait for the rest of the long grace. */
-    private int reservedForAbsentNames(List<String> plan) {
-        int reserved = 0;
+    /** Returns the shards that rightly wait for the rest of the long grace. */
+    private Set<Integer> reservedForAbsentNames(List<String> plan) {
+        Set<Integer> reserved = new HashSet<>();
         for (String line : plan) {
             String[] slot = line.substring(line.indexOf('=') + 1).split("\t", -1);
             if (slot.length == 4
@@ -340,7 +348,8 @@ final class ShardWorkload implements Workload {
                             .noneMatch(each -> each.client.instanceName().equals(slot[0]))) {
                 for (String range : slot[3].split(",", -1)) {
                     String[] ends = range.split("-", -1);
-                    reserved += Integer.parseInt(ends[ends.length - 1]) - Integer.parseInt(ends[0]) + 1;
+                    IntStream.rangeClosed(Integer.parseInt(ends[0]), Integer.parseInt(ends[ends.length - 1]))
+                            .forEach(reserved::add);
                 }
             }
         }
