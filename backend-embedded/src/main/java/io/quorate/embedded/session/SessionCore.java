@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * States and results are published on the event loop.
  *
  * <p>When the user closes a session, the operations in flight end first, then CLOSED is published, and only then are
- * the members asked to remove what the session owns.
+ * the members asked to remove what the session owns. Each of the two waits for the members has a connection timeout.
+ * The time that a busy event loop takes between them does not count.
  */
 final class SessionCore {
 
@@ -154,6 +155,7 @@ final class SessionCore {
                 frontEnd.submit(session.eventLoop, () -> {
                     mayClose = true;
                     link.closeSession();
+                    frontEnd.after(frontEnd.connectionTimeout, () -> end(SessionState.CLOSED));
                 });
             });
         }
@@ -188,7 +190,8 @@ final class SessionCore {
     }
 
     private void renew() {
-        if (!link.isAttached()) {
+        // A closed session must expire if its event loop hangs, and therefore never permits the request to close.
+        if (!link.isAttached() || (closedPublished && !mayClose)) {
             return;
         }
         long now = frontEnd.ticker.nanos();
@@ -207,7 +210,11 @@ final class SessionCore {
             return;
         }
         closing = true;
-        frontEnd.after(frontEnd.connectionTimeout, () -> end(SessionState.CLOSED));
+        frontEnd.after(frontEnd.connectionTimeout, () -> {
+            if (!closedPublished) {
+                end(SessionState.CLOSED);
+            }
+        });
         pump();
     }
 
