@@ -49,6 +49,7 @@
     <module>integrations/spring-boot</module>
     <module>integrations/cli</module>
     <module>integrations/inspector</module>
+    <module>samples/first-lock</module>
     <module>samples/basics</module>
     <module>samples/testing</module>
     <module>samples/shop</module>
@@ -61,7 +62,7 @@
     <!-- The timestamp of every entry of every jar, so that the same sources give the same bytes. -->
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <!-- The sample that exec:java runs; -Dexec.mainClass=... names another. All modules but the samples skip it. -->
-    <exec.mainClass>io.quorate.samples.lock.FirstLock</exec.mainClass>
+    <exec.mainClass>io.quorate.samples.first.FirstLock</exec.mainClass>
     <exec.skip>true</exec.skip>
     <!-- Modules that are never published set this to true. -->
     <unpublished>false</unpublished>

@@ -35,7 +35,7 @@ final class LockHammer implements AutoCloseable {
 
     private static final Key COUNT = Key.of("/count");
     private static final Key TRAIL = Key.of("/trail");
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration WAIT_LIMIT = Duration.ofSeconds(30);
 
     private final List<Quorate> clients;
     private final List<Thread> threads = new ArrayList<>();
@@ -59,7 +59,7 @@ final class LockHammer implements AutoCloseable {
 
     static LockHammer open(String uri, int threadsPerClient) throws InterruptedException {
         Quorate.Builder options =
-                Quorate.builder().sessionTimeout(Duration.ofSeconds(15)).operationTimeout(PATIENCE);
+                Quorate.builder().sessionTimeout(Duration.ofSeconds(15)).operationTimeout(WAIT_LIMIT);
         LockHammer hammer = new LockHammer(
                 List.of(options.ownerName("a").open(uri), options.ownerName("b").open(uri)));
         hammer.start(threadsPerClient);
@@ -84,7 +84,7 @@ final class LockHammer implements AutoCloseable {
     private void run(Quorate client) {
         try {
             while (!stopping) {
-                try (LockLease lease = client.lock("hammer").acquire(PATIENCE)) {
+                try (LockLease lease = client.lock("hammer").acquire(WAIT_LIMIT)) {
                     noteGrant(lease);
                     incrementThroughTheGate(client, lease);
                 } catch (QuorateException e) {
@@ -163,7 +163,7 @@ final class LockHammer implements AutoCloseable {
     void stop() throws InterruptedException {
         stopping = true;
         for (Thread thread : threads) {
-            thread.join(PATIENCE.toMillis());
+            thread.join(WAIT_LIMIT.toMillis());
             assertThat(thread.isAlive()).as(thread.getName()).isFalse();
         }
     }
@@ -175,7 +175,7 @@ final class LockHammer implements AutoCloseable {
         clients.get(0)
                 .session()
                 .thenCompose(session -> session.list(TRAIL, Listing.Content.KEYS, Read.LATEST))
-                .get(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                .get(WAIT_LIMIT.toSeconds(), TimeUnit.SECONDS)
                 .keys()
                 .forEach(key -> trail.add(Long.valueOf(key.name())));
         assertThat(trail).as("what was confirmed happened").containsAll(confirmed);

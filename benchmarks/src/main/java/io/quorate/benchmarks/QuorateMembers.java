@@ -20,7 +20,7 @@ import java.util.TreeMap;
 final class QuorateMembers implements Service {
 
     private static final int SIZE = 3;
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration WAIT_LIMIT = Duration.ofMinutes(1);
 
     private final Map<Integer, Process> others = new TreeMap<>();
     private final EnsembleMember member;
@@ -62,7 +62,7 @@ final class QuorateMembers implements Service {
                 .bootstrap(true)
                 .build();
         EnsembleMember member = EnsembleMember.of(options).start();
-        if (!member.awaitServing(PATIENCE)) {
+        if (!member.awaitServing(WAIT_LIMIT)) {
             throw new IOException("member " + id + " does not serve: " + member.status());
         }
         return member;

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 /** Starts a {@link Worker}, and asks it for one figure at a time. */
 final class WorkerProcess implements AutoCloseable {
 
-    private static final int PATIENCE_SECONDS = 150;
+    private static final int WAIT_LIMIT_SECONDS = 150;
 
     final Subject subject;
     final List<Row> rows;
@@ -46,10 +46,11 @@ final class WorkerProcess implements AutoCloseable {
             return Optional.empty();
         }
         CompletableFuture<Boolean> answered = new CompletableFuture<>();
-        answered.orTimeout((long) seconds + PATIENCE_SECONDS, TimeUnit.SECONDS).exceptionally(overdue -> {
-            close();
-            return false;
-        });
+        answered.orTimeout((long) seconds + WAIT_LIMIT_SECONDS, TimeUnit.SECONDS)
+                .exceptionally(overdue -> {
+                    close();
+                    return false;
+                });
         try {
             Figure figure = ask(row, seconds);
             process.children().forEach(members::add);

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class EngineRun {
 
     /** The number of election timeouts within which a connected majority must have a leader and commit. */
-    private static final int PATIENCE = 50;
+    private static final int WAIT_LIMIT = 50;
 
     private static final double LIVENESS_RUNS = 0.2;
 
@@ -194,7 +194,7 @@ final class EngineRun {
     }
 
     private long deadline() {
-        return timeline.now() + (long) PATIENCE * swarm.times.election() * EngineWorld.TICK;
+        return timeline.now() + (long) WAIT_LIMIT * swarm.times.election() * EngineWorld.TICK;
     }
 
     private void expectWork(boolean[] core) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class LastWriteTest {
 
     private static final int SCHEDULES = Seeds.count(600);
-    private static final int PATIENCE = 50;
+    private static final int WAIT_LIMIT = 50;
 
     private int completedByAdmission;
 
@@ -62,7 +62,7 @@ class LastWriteTest {
                 ensemble.clients().propose(leader, 1);
             }
         });
-        timeline.runFor(PATIENCE * election);
+        timeline.runFor(WAIT_LIMIT * election);
         boolean admitted = forgetful.disk().promise().voter();
         if (dying.isUp() && !admitted) {
             return "nothing keeps member " + forgetful.id() + " from its vote: " + ensemble.describe();
@@ -78,7 +78,7 @@ class LastWriteTest {
                 node.start();
             }
         }
-        ensemble.timeline().runFor(PATIENCE * election);
+        ensemble.timeline().runFor(WAIT_LIMIT * election);
         for (SimNode node : ensemble.nodes()) {
             if (!node.disk().promise().voter()) {
                 return "member " + node.id() + " does not vote: " + ensemble.describe();

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class RandomRun {
 
     /** The number of election timeouts within which a connected majority must have a leader and commit. */
-    private static final int PATIENCE = 50;
+    private static final int WAIT_LIMIT = 50;
 
     /** The share of runs that end with permanently broken links instead of a healed majority. */
     private static final double TOPOLOGY_RUNS = 0.2;
@@ -323,7 +323,7 @@ final class RandomRun {
     }
 
     private void expectProgress(boolean[] core) {
-        long deadline = timeline.now() + (long) PATIENCE * swarm.times.election() * SimulatedEnsemble.TICK;
+        long deadline = timeline.now() + (long) WAIT_LIMIT * swarm.times.election() * SimulatedEnsemble.TICK;
         long firstOperation = ensemble.clients().lastOperation() + 1;
         boolean working = false;
         while (!working && timeline.now() < deadline) {

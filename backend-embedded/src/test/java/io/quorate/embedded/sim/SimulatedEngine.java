@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimulatedEngine {
 
     /** The number of election timeouts within which a connected majority must have a leader and commit. */
-    private static final int PATIENCE = 50;
+    private static final int WAIT_LIMIT = 50;
 
     /** Half of the drift that recipes tolerate, because two clocks can differ by twice as much. */
     private static final double DRIFT = 0.0005;
@@ -152,8 +152,8 @@ public final class SimulatedEngine {
     }
 
     /** Returns the time in microseconds within which a healed majority must make progress. */
-    public long patience() {
-        return (long) PATIENCE * swarm.times.election() * EngineWorld.TICK;
+    public long progressLimit() {
+        return (long) WAIT_LIMIT * swarm.times.election() * EngineWorld.TICK;
     }
 
     // ---- the committed state

@@ -70,11 +70,11 @@ final class HostileConnection implements AutoCloseable {
         write(all.flip(), STALL_MILLIS);
     }
 
-    private void write(ByteBuffer bytes, int patienceMillis) {
+    private void write(ByteBuffer bytes, int timeoutMillis) {
         try {
             do {
                 channel.write(bytes);
-            } while (bytes.hasRemaining() && await(SelectionKey.OP_WRITE, patienceMillis));
+            } while (bytes.hasRemaining() && await(SelectionKey.OP_WRITE, timeoutMillis));
         } catch (IOException e) {
             // The port has closed the connection.
         }

@@ -28,7 +28,7 @@ import java.util.function.Supplier;
  * from any other thread.
  */
 public final class ZooKeeperProxy implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration WAIT_LIMIT = Duration.ofSeconds(10);
 
     private final InetSocketAddress address;
     private final ProxyLoop loop;
@@ -150,7 +150,7 @@ public final class ZooKeeperProxy implements AutoCloseable {
      */
     public void awaitQuiet() {
         CompletableFuture<Void> quiet = new CompletableFuture<>();
-        run(() -> loop.whenQuiet(PATIENCE.toNanos(), quiet));
+        run(() -> loop.whenQuiet(WAIT_LIMIT.toNanos(), quiet));
         await(quiet);
     }
 
@@ -283,7 +283,7 @@ public final class ZooKeeperProxy implements AutoCloseable {
 
     private static <T> T await(CompletableFuture<T> answer) {
         try {
-            return answer.get(2 * PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            return answer.get(2 * WAIT_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             throw new IllegalStateException(String.valueOf(cause.getMessage()), cause);

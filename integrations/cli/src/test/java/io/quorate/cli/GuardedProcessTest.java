@@ -25,7 +25,7 @@ final class GuardedProcessTest {
     private static final Duration GRACE = Duration.ofSeconds(5);
 
     /** Far more than it takes, because other builds may keep the processors busy. */
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration WAIT_LIMIT = Duration.ofMinutes(2);
 
     @TempDir
     @SuppressWarnings("NullAway.Init")
@@ -92,7 +92,7 @@ final class GuardedProcessTest {
     private int runUntilReady(String script, Duration left) throws Exception {
         Path ready = directory.resolve("ready");
         Thread test = new Thread(() -> {
-            await().atMost(PATIENCE).until(() -> Files.exists(ready));
+            await().atMost(WAIT_LIMIT).until(() -> Files.exists(ready));
             lease.remaining = left;
         });
         test.start();
@@ -150,7 +150,7 @@ final class GuardedProcessTest {
         String script =
                 "sh -c 'trap \"\" TERM; echo $$ >$0/child; echo >$0/ready; while :; do sleep 0.02; done' $1 & wait";
         Thread ending = new Thread(() -> {
-            await().atMost(PATIENCE).until(() -> messages.toString().contains("stopped"));
+            await().atMost(WAIT_LIMIT).until(() -> messages.toString().contains("stopped"));
             lease.remaining = Duration.ofMillis(100);
         });
         ending.start();
@@ -178,7 +178,7 @@ final class GuardedProcessTest {
         FutureTask<Integer> status = new FutureTask<>(() -> run("sh", "-c", script, "sh", directory.toString()));
         new Thread(status).start();
 
-        await().atMost(PATIENCE).until(() -> messages.toString().contains("background processes"));
+        await().atMost(WAIT_LIMIT).until(() -> messages.toString().contains("background processes"));
         assertThat(status).isNotDone();
         Files.createFile(directory.resolve("go"));
 

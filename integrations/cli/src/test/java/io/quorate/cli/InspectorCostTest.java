@@ -40,7 +40,7 @@ final class InspectorCostTest {
     private static final int ANSWERS_A_MINUTE = 60;
 
     /** Far more than it takes, because other builds may keep the processors busy. */
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration WAIT_LIMIT = Duration.ofMinutes(2);
 
     private final HttpClient http = HttpClient.newHttpClient();
 
@@ -144,7 +144,7 @@ final class InspectorCostTest {
                     Quorate operator = Quorate.open("zookeeper://127.0.0.1:" + relay.port());
                     Inspector inspector = Inspector.start(operator)) {
                 long begun = System.nanoTime();
-                await().atMost(PATIENCE).until(() -> rows(inspector).contains("\"total\":" + LOCKS));
+                await().atMost(WAIT_LIMIT).until(() -> rows(inspector).contains("\"total\":" + LOCKS));
                 long openingMillis = (System.nanoTime() - begun) / 1_000_000;
                 long openingRequests = requests(server);
                 long openingBytes = relay.bytes.get();
@@ -162,7 +162,7 @@ final class InspectorCostTest {
                 for (int i = 0; i < CHANGES; i++) {
                     clients.get(i).lock("new/" + i).acquire();
                 }
-                await().atMost(PATIENCE).until(() -> rows(inspector).contains("\"total\":" + (LOCKS + CHANGES)));
+                await().atMost(WAIT_LIMIT).until(() -> rows(inspector).contains("\"total\":" + (LOCKS + CHANGES)));
                 System.out.printf(
                         "first page after %d ms, with %d requests and %d KB; then an answer of %d KB in %.1f ms and %d requests a minute;"
                                 + " each acquisition %.1f requests and %d bytes%n",

@@ -47,7 +47,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class QuorateCommandTest {
 
     /** Far more than it takes, because other builds may keep the processors busy. */
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration WAIT_LIMIT = Duration.ofMinutes(2);
 
     @TempDir
     @SuppressWarnings("NullAway.Init")
@@ -114,7 +114,7 @@ final class QuorateCommandTest {
                         "key.file=key"));
         try (EnsembleMember member =
                 EnsembleMember.of(MemberOptions.load(config)).start()) {
-            assertThat(member.awaitServing(PATIENCE)).isTrue();
+            assertThat(member.awaitServing(WAIT_LIMIT)).isTrue();
             assertThat(run("member", "observe", "2", "127.0.0.1:7400", "--config", config.toString()))
                     .isZero();
             assertThat(member.describe().members()).hasSize(2);
@@ -144,7 +144,7 @@ final class QuorateCommandTest {
     void commandOfAnEvictedHolderIsKilled() throws Exception {
         CompletableFuture<Integer> status =
                 CompletableFuture.supplyAsync(() -> runHere("lock", "backup", "--", "sleep", "600"));
-        await().atMost(PATIENCE)
+        await().atMost(WAIT_LIMIT)
                 .until(() -> client.lock("backup").view().holder().isPresent());
 
         assertThat(client.admin()
@@ -152,7 +152,7 @@ final class QuorateCommandTest {
                         .join())
                 .isTrue();
 
-        assertThat(status.get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo(QuorateCommand.LOST);
+        assertThat(status.get(WAIT_LIMIT.toSeconds(), TimeUnit.SECONDS)).isEqualTo(QuorateCommand.LOST);
         assertThat(err).contains("the lock is lost");
     }
 
@@ -232,11 +232,11 @@ final class QuorateCommandTest {
     void holdersAndWaitersAreShown() throws Exception {
         LockLease lease = client.lock("orders/42").acquire();
         var waiting = client.lock("orders/42").acquireAsync();
-        await().atMost(PATIENCE)
+        await().atMost(WAIT_LIMIT)
                 .until(() -> client.lock("orders/42").view().all().size() == 2);
         LeaderLatch reports = client.leaderLatch("reports");
         reports.start();
-        reports.await(PATIENCE);
+        reports.await(WAIT_LIMIT);
 
         assertThat(runHere("who")).isZero();
         assertThat(out.lines().map(line -> line.replaceAll("^(\\S+) +(\\S+).*", "$1 $2")))
@@ -313,7 +313,7 @@ final class QuorateCommandTest {
         client.configPublisher("shop")
                 .publish(io.quorate.config.ConfigUpdate.create().set("limit", "many"));
         client.watchConfig("shop", Shop.class);
-        await().atMost(PATIENCE)
+        await().atMost(WAIT_LIMIT)
                 .until(() -> !client.configPublisher("shop").status().refusing().isEmpty());
 
         assertThat(runHere("config", "status", "shop")).isEqualTo(1);
@@ -327,15 +327,15 @@ final class QuorateCommandTest {
         client.scheduledJob("reports/daily", Schedule.every(Duration.ofDays(1)), run -> ran.countDown())
                 .start();
         try (Watcher<JobSnapshot> job = client.watchJob("reports/daily")) {
-            job.await(state -> state.nextDueAt().isPresent(), PATIENCE);
+            job.await(state -> state.nextDueAt().isPresent(), WAIT_LIMIT);
 
             assertThat(runHere("job", "pause", "reports/daily", "--because", "the printer is empty"))
                     .isZero();
             assertThat(runHere("job", "list")).isZero();
             assertThat(out).contains("reports/daily  paused");
             assertThat(runHere("job", "run", "reports/daily")).isZero();
-            assertThat(ran.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
-            job.await(state -> state.runs().size() == 1 && state.running().isEmpty(), PATIENCE);
+            assertThat(ran.await(WAIT_LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            job.await(state -> state.runs().size() == 1 && state.running().isEmpty(), WAIT_LIMIT);
             assertThat(runHere("job", "show", "reports/daily")).isZero();
             assertThat(out).contains("the printer is empty", "succeeded");
             assertThat(runHere("job", "resume", "reports/daily")).isZero();
@@ -353,20 +353,20 @@ final class QuorateCommandTest {
         CircuitBreaker breaker = client.circuitBreaker("payments");
         breaker.execute(() -> "paid");
         try (var breakers = client.admin().watchCircuitBreakers()) {
-            breakers.await(all -> all.containsKey("payments"), PATIENCE);
+            breakers.await(all -> all.containsKey("payments"), WAIT_LIMIT);
         }
         assertThat(runHere("breaker", "list")).isZero();
         assertThat(out).contains("payments  closed  1      0       0");
 
         assertThat(runHere("breaker", "override", "payments", "forced-open", "--for", "5m", "--because", "fraud"))
                 .isZero();
-        await().atMost(PATIENCE).until(() -> breaker.tryAcquirePermission().isEmpty());
+        await().atMost(WAIT_LIMIT).until(() -> breaker.tryAcquirePermission().isEmpty());
         assertThat(runHere("breaker", "list")).isEqualTo(1);
         assertThat(runHere("breaker", "show", "payments")).isZero();
         assertThat(out).contains("forced-open", "fraud", "5 min");
 
         assertThat(runHere("breaker", "clear", "payments")).isZero();
-        await().atMost(PATIENCE).until(() -> breaker.tryAcquirePermission().isPresent());
+        await().atMost(WAIT_LIMIT).until(() -> breaker.tryAcquirePermission().isPresent());
         assertThat(runHere("breaker", "override", "payments", "ajar", "--because", "x"))
                 .isEqualTo(QuorateCommand.FAILED);
         assertThat(err).contains("write forced-open");
@@ -385,14 +385,15 @@ final class QuorateCommandTest {
                 .build(client)
                 .start();
         try (Watcher<ShardMap> map = client.watchShards("carts")) {
-            map.await(shards -> shards.size() == 2 && shards.owners().stream().allMatch(Optional::isPresent), PATIENCE);
+            map.await(
+                    shards -> shards.size() == 2 && shards.owners().stream().allMatch(Optional::isPresent), WAIT_LIMIT);
         }
 
         assertThat(runHere("shards")).isZero();
         assertThat(out).contains("carts  2       1       0");
         assertThat(runHere("shards", "carts", "--json")).isZero();
         assertThat(JsonMapper.shared().readTree(out).at("/0/count").asInt()).isEqualTo(2);
-        await().atMost(PATIENCE).until(() -> runHere("groups") == 0 && out.contains("workers  1"));
+        await().atMost(WAIT_LIMIT).until(() -> runHere("groups") == 0 && out.contains("workers  1"));
         assertThat(runHere("groups", "workers", "--json")).isZero();
         assertThat(JsonMapper.shared().readTree(out)).hasSize(1);
         assertThat(runHere("config", "list")).isZero();

@@ -36,7 +36,7 @@ final class QuorateProcessTest {
     private static TestingServer server;
 
     /** Far more than it takes, because other builds may keep the processors busy. */
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration WAIT_LIMIT = Duration.ofMinutes(2);
 
     private static final int CTRL_C = 3;
 
@@ -98,10 +98,10 @@ final class QuorateProcessTest {
         Process holder = script(
                 "exec setsid $QUORATE lock reload -- "
                         + "sh -c 'trap \"echo >$0/HUP\" HUP; trap \"echo >$0/INT\" INT; trap \"exit 5\" TERM; echo >$0/ready; while :; do sleep 0.02; done' $1");
-        await().atMost(PATIENCE).until(() -> Files.exists(directory.resolve("ready")));
+        await().atMost(WAIT_LIMIT).until(() -> Files.exists(directory.resolve("ready")));
         try (Quorate quorate = Quorate.open(uri())) {
             Process waiter = script("exec $QUORATE lock reload -- true");
-            await().atMost(PATIENCE)
+            await().atMost(WAIT_LIMIT)
                     .until(() -> quorate.lock("reload").view().waiters().size() == 1);
 
             waiter.destroy();
@@ -115,7 +115,7 @@ final class QuorateProcessTest {
                     new ProcessBuilder("sh", "-c", "kill -s " + signal + " " + holder.pid())
                             .start()
                             .waitFor();
-                    await().atMost(PATIENCE).until(() -> Files.exists(directory.resolve(signal)));
+                    await().atMost(WAIT_LIMIT).until(() -> Files.exists(directory.resolve(signal)));
                     assertThat(holder.isAlive()).isTrue();
                 }
             }
@@ -161,7 +161,7 @@ final class QuorateProcessTest {
             assertThat(script("kill -s " + signal + " -- -" + holder.pid()).waitFor())
                     .isZero();
 
-            await().atMost(PATIENCE).until(() -> !GuardedProcessTest.runs(child));
+            await().atMost(WAIT_LIMIT).until(() -> !GuardedProcessTest.runs(child));
         } finally {
             script("kill -s KILL -- -" + holder.pid() + " 2>/dev/null").waitFor();
         }
@@ -185,11 +185,11 @@ final class QuorateProcessTest {
         terminal.getOutputStream().write(CTRL_C);
         terminal.getOutputStream().flush();
         List<String> expected = new ArrayList<>(List.of("INT"));
-        await().atMost(PATIENCE).until(() -> Files.readAllLines(received).equals(expected));
+        await().atMost(WAIT_LIMIT).until(() -> Files.readAllLines(received).equals(expected));
         for (String signal : List.of("HUP", "INT")) {
             script("kill -s " + signal + " " + pid).waitFor();
             expected.add(signal);
-            await().atMost(PATIENCE).until(() -> Files.readAllLines(received).equals(expected));
+            await().atMost(WAIT_LIMIT).until(() -> Files.readAllLines(received).equals(expected));
         }
 
         script("kill " + pid).waitFor();
@@ -206,7 +206,7 @@ final class QuorateProcessTest {
     }
 
     private void awaitFile(String name) {
-        await().atMost(PATIENCE).until(() -> Files.exists(directory.resolve(name)));
+        await().atMost(WAIT_LIMIT).until(() -> Files.exists(directory.resolve(name)));
     }
 
     /**
@@ -229,7 +229,7 @@ final class QuorateProcessTest {
         Path log = directory.resolve("log");
         for (String command : List.of("inspect --port 0", "serve $1/data --port 0 --inspector-port 0")) {
             Process server = script("exec $QUORATE " + command + " --actions >$1/log 2>&1");
-            await().atMost(PATIENCE)
+            await().atMost(WAIT_LIMIT)
                     .until(() -> Files.exists(log) && Files.readString(log).matches("(?s).*#token=\\S+\\s.*"));
             URI page = URI.create(find("http://\\S+/", Files.readString(log)));
             String token = find("(?<=#token=)\\S+", Files.readString(log));
@@ -265,7 +265,7 @@ final class QuorateProcessTest {
         for (int i = 1; i <= 2; i++) {
             Process server = script("exec $QUORATE serve $1/data --port 0 --inspector-port 0 >$1/address");
             Path address = directory.resolve("address");
-            await().atMost(PATIENCE)
+            await().atMost(WAIT_LIMIT)
                     .until(() ->
                             Files.exists(address) && Files.readString(address).contains("zookeeper://"));
             String uri = Files.readString(address).replace("clients:", "").strip();

@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
 /** Four instances of an application that use every recipe, and some trouble that an operator should find. */
 final class BusyShop implements AutoCloseable {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration WAIT_LIMIT = Duration.ofMinutes(1);
     private static final int ORDERS = 120;
 
     private final List<Quorate> instances = new ArrayList<>();
@@ -51,7 +51,7 @@ final class BusyShop implements AutoCloseable {
                     .build(each)
                     .start();
             startJobs(each);
-            each.watchConfig("shop/limits", Shop.class).await(PATIENCE);
+            each.watchConfig("shop/limits", Shop.class).await(WAIT_LIMIT);
         }
         first.configPublisher("shop/limits")
                 .publish(ConfigUpdate.create().set("limit", "many").by("jonas").because("the sale begins"));

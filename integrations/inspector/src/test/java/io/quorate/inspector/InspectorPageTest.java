@@ -41,7 +41,7 @@ import org.openqa.selenium.chrome.ChromeOptions;
 @Thorough
 final class InspectorPageTest {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration WAIT_LIMIT = Duration.ofMinutes(1);
 
     private final EmbeddedEnsemble ensemble = EmbeddedEnsemble.inMemory(3);
     private final List<Quorate> clients = new ArrayList<>();
@@ -132,14 +132,14 @@ final class InspectorPageTest {
     void newHolderIsOnThePageAfterTheLeaderWasKilled() throws Exception {
         LockLease lease = clients.get(0).lock("orders/42").acquire();
         CompletableFuture<LockLease> next = clients.get(1).lock("orders/42").acquireAsync();
-        await().atMost(PATIENCE)
+        await().atMost(WAIT_LIMIT)
                 .until(() -> clients.get(3).lock("orders/42").view().waiters().size() == 1);
         CompletableFuture<LockLease> last = clients.get(2).lock("orders/42").acquireAsync();
         LockLease other = clients.get(2).lock("backup/nightly").acquire();
         LockLease script =
                 clients.get(2).lock("<script>document.title='owned'</script>").acquire();
         show("section=LOCK&item=orders%2F42");
-        await().atMost(PATIENCE).until(() -> text().contains("2 wait"));
+        await().atMost(WAIT_LIMIT).until(() -> text().contains("2 wait"));
         assertThat(browser.findElement(By.cssSelector("aside .queue")).getText())
                 .startsWith("●\nshop-1");
 
@@ -155,15 +155,15 @@ final class InspectorPageTest {
         int leader = ensemble.leader().orElseThrow();
         ensemble.kill(leader);
         from.close();
-        await().atMost(PATIENCE).until(to::isDone);
-        await().atMost(PATIENCE)
+        await().atMost(WAIT_LIMIT).until(to::isDone);
+        await().atMost(WAIT_LIMIT)
                 .pollInterval(Duration.ofMillis(20))
                 .ignoreException(StaleElementReferenceException.class)
                 .until(() -> browser.findElement(By.cssSelector("aside .queue"))
                         .getText()
                         .startsWith("●\n" + owner));
         ensemble.start(leader);
-        await().atMost(PATIENCE)
+        await().atMost(WAIT_LIMIT)
                 .until(() -> ensemble.leader().isPresent()
                         && ensemble.status().stream()
                                 .noneMatch(member -> member.role() == BackendView.Role.UNREACHABLE));
@@ -174,19 +174,19 @@ final class InspectorPageTest {
         LockLease lease = clients.get(0).lock("orders").acquire();
         By evict = By.xpath("//aside//button[contains(., 'Evict')]");
         show("section=LOCK&item=orders");
-        await().atMost(PATIENCE).until(() -> text().contains("open the address with the token"));
+        await().atMost(WAIT_LIMIT).until(() -> text().contains("open the address with the token"));
         assertThat(browser.findElements(evict)).isEmpty();
 
         browser.get(inspector.operatorUri().toString());
-        await().atMost(PATIENCE)
+        await().atMost(WAIT_LIMIT)
                 .until(() -> !String.valueOf(browser.getCurrentUrl()).contains("token"));
         show("section=LOCK&item=orders");
-        await().atMost(PATIENCE).until(() -> !browser.findElements(evict).isEmpty());
+        await().atMost(WAIT_LIMIT).until(() -> !browser.findElements(evict).isEmpty());
         browser.findElement(evict).click();
         browser.findElement(By.name("reason")).sendKeys("it hangs");
         browser.findElement(By.name("confirmed")).sendKeys("orders\n");
 
-        await().atMost(PATIENCE).until(() -> !lease.isHeld());
+        await().atMost(WAIT_LIMIT).until(() -> !lease.isHeld());
     }
 
     @Test
@@ -195,7 +195,7 @@ final class InspectorPageTest {
                 .configPublisher("shop")
                 .publish(ConfigUpdate.create().set("limit", "5").by("maria").because("first version"));
         for (int i = 0; i < 3; i++) {
-            clients.get(i).watchConfig("shop", Shop.class).await(PATIENCE);
+            clients.get(i).watchConfig("shop", Shop.class).await(WAIT_LIMIT);
         }
         clients.get(0)
                 .configPublisher("shop")
@@ -203,7 +203,7 @@ final class InspectorPageTest {
 
         show("section=CONFIG&item=shop");
 
-        await().atMost(PATIENCE)
+        await().atMost(WAIT_LIMIT)
                 .until(() -> text().contains("3 refuse it") && text().contains("limit: the value is not an int"));
     }
 
@@ -214,25 +214,25 @@ final class InspectorPageTest {
             browser.get(inspector.operatorUri().toString());
 
             show("section=LOCK&item=orders%2F1003&search=orders");
-            await().atMost(PATIENCE)
+            await().atMost(WAIT_LIMIT)
                     .ignoreException(StaleElementReferenceException.class)
                     .until(() -> hasChart(40));
             look("locks", 1360, 720, "light");
             show("section=CIRCUIT_BREAKER&item=payments");
-            await().atMost(PATIENCE)
+            await().atMost(WAIT_LIMIT)
                     .ignoreException(StaleElementReferenceException.class)
                     .until(() -> hasChart(40) && text().contains("deliveries"));
             look("breakers", 1360, 640, "dark");
             resize(390, 640, "light");
             show("section=JOB");
-            await().atMost(PATIENCE).until(() -> text().contains("the supplier does not answer"));
+            await().atMost(WAIT_LIMIT).until(() -> text().contains("the supplier does not answer"));
             // Jobs, circuit breakers and configurations need attention.
-            await().atMost(PATIENCE)
+            await().atMost(WAIT_LIMIT)
                     .until(() ->
                             browser.findElements(By.cssSelector(".problems")).size() == 3);
             look("phone", 390, 640, "light");
             show("section=CONFIG&item=shop%2Flimits");
-            await().atMost(PATIENCE).until(() -> text().contains("limit: the value is not an int"));
+            await().atMost(WAIT_LIMIT).until(() -> text().contains("limit: the value is not an int"));
             look("configurations", 1360, 640, "light");
         }
     }

@@ -48,7 +48,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class InspectorTest {
 
     /** Far more than it takes, because other builds may keep the processors busy. */
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration WAIT_LIMIT = Duration.ofMinutes(1);
 
     private final EmbeddedEnsemble ensemble = EmbeddedEnsemble.inMemory(1);
     private final HttpClient http = HttpClient.newHttpClient();
@@ -134,7 +134,7 @@ final class InspectorTest {
             }
 
             HttpRequest page =
-                    HttpRequest.newBuilder(inspector.uri()).timeout(PATIENCE).build();
+                    HttpRequest.newBuilder(inspector.uri()).timeout(WAIT_LIMIT).build();
             assertThat(http.send(page, HttpResponse.BodyHandlers.ofString()).body())
                     .contains("Quorate");
         } finally {
@@ -159,7 +159,7 @@ final class InspectorTest {
         var next = ben.lock("orders/42").acquireAsync();
         ana.lock("payments").acquire();
 
-        await().atMost(PATIENCE)
+        await().atMost(WAIT_LIMIT)
                 .until(() -> ask("rows?section=LOCK&search=ORDERS").get("rows").size() == 1
                         && ask("rows?section=LOCK&item=orders/42")
                                         .at("/item/waiting")
@@ -194,11 +194,11 @@ final class InspectorTest {
     void instanceThatRefusesAConfigurationIsShownWithTheReason() throws Exception {
         ana.configPublisher("shop").publish(ConfigUpdate.create().set("limit", "5"));
         long good = ana.configPublisher("shop").current().revision();
-        ana.watchConfig("shop", Shop.class).await(PATIENCE);
+        ana.watchConfig("shop", Shop.class).await(WAIT_LIMIT);
         ana.configPublisher("shop")
                 .publish(ConfigUpdate.create().set("limit", "many").because("a typing error"));
 
-        await().atMost(PATIENCE)
+        await().atMost(WAIT_LIMIT)
                 .until(() -> ask("rows?section=CONFIG")
                         .at("/rows/0/problem")
                         .asString("")
@@ -234,7 +234,7 @@ final class InspectorTest {
                     .tryAcquirePermission()
                     .ifPresent(call -> call.onError(new IOException("refused")));
         }
-        await().atMost(PATIENCE)
+        await().atMost(WAIT_LIMIT)
                 .until(() -> ask("rows?section=CIRCUIT_BREAKER")
                                 .at("/rows/0/failures")
                                 .asInt()
@@ -254,12 +254,12 @@ final class InspectorTest {
                         .statusCode())
                 .isEqualTo(200);
 
-        await().atMost(PATIENCE)
+        await().atMost(WAIT_LIMIT)
                 .until(() -> ask("rows?section=CIRCUIT_BREAKER&item=payments")
                         .at("/item/override/reason")
                         .asString()
                         .equals("the meter is wrong"));
-        await().atMost(PATIENCE)
+        await().atMost(WAIT_LIMIT)
                 .until(() ->
                         ana.circuitBreaker("payments").tryAcquirePermission().isPresent());
     }
@@ -276,7 +276,7 @@ final class InspectorTest {
                         .body())
                 .contains("ended session");
 
-        await().atMost(PATIENCE).until(() -> !lease.isHeld());
+        await().atMost(WAIT_LIMIT).until(() -> !lease.isHeld());
     }
 
     @Test
@@ -285,17 +285,17 @@ final class InspectorTest {
         ScheduledJob job =
                 ana.scheduledJob("report", Schedule.every(Duration.ofDays(1)), run -> runs.incrementAndGet());
         job.start();
-        await().atMost(PATIENCE).until(() -> problemOf("JOB").equals("none"));
+        await().atMost(WAIT_LIMIT).until(() -> problemOf("JOB").equals("none"));
 
         assertThat(actOnJob("pause").statusCode()).isEqualTo(200);
-        await().atMost(PATIENCE).until(() -> problemOf("JOB").equals("paused by ben: the printer is empty"));
+        await().atMost(WAIT_LIMIT).until(() -> problemOf("JOB").equals("paused by ben: the printer is empty"));
         assertThat(actOnJob("run").statusCode()).isEqualTo(200);
-        await().atMost(PATIENCE).until(() -> runs.get() == 1);
+        await().atMost(WAIT_LIMIT).until(() -> runs.get() == 1);
         assertThat(actOnJob("resume").statusCode()).isEqualTo(200);
-        await().atMost(PATIENCE).until(() -> problemOf("JOB").equals("none"));
+        await().atMost(WAIT_LIMIT).until(() -> problemOf("JOB").equals("none"));
 
         job.close();
-        await().atMost(PATIENCE).until(() -> problemOf("JOB").equals("no instance takes part"));
+        await().atMost(WAIT_LIMIT).until(() -> problemOf("JOB").equals("no instance takes part"));
         assertThat(ask("rows?section=LOCK").at("/matches/JOB/problems").asInt()).isEqualTo(1);
     }
 
@@ -316,7 +316,7 @@ final class InspectorTest {
         ana.joinGroup("workers", Bytes.EMPTY);
         ShardOwner.builder("carts", 4).asyncTask(BusyShop::serve).build(ana).start();
 
-        await().atMost(PATIENCE)
+        await().atMost(WAIT_LIMIT)
                 .until(() -> ask("rows?section=SHARDS&item=carts")
                                 .at("/item/shares/ana")
                                 .asInt(0)
@@ -388,12 +388,12 @@ final class InspectorTest {
                     HttpRequest.newBuilder(closing.uri().resolve("api/rows?section=MEMBERS"))
                             .build(),
                     HttpResponse.BodyHandlers.ofString());
-            Thread thread = asking.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            Thread thread = asking.get(WAIT_LIMIT.toSeconds(), TimeUnit.SECONDS);
 
             closing.close();
 
             members.complete(ensemble.backend().describe().join());
-            thread.join(PATIENCE.toMillis());
+            thread.join(WAIT_LIMIT.toMillis());
             assertThat(calls).noneMatch(call -> call.startsWith("watch"));
         }
     }

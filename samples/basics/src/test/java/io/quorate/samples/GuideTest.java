@@ -104,6 +104,7 @@ final class GuideTest {
         // The code for a framework is in the tests of its module, so that the samples need no framework. So is that of
         // tests with ZooKeeper clients.
         for (String folder : List.of(
+                "samples/first-lock/src/main/java",
                 "samples/basics/src/main/java",
                 "samples/basics/src/test/java/io/quorate/samples/custom",
                 "integrations",

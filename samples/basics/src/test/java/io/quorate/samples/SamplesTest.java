@@ -17,7 +17,6 @@ import io.quorate.samples.leader.FirstLatch;
 import io.quorate.samples.leader.LeaderAddress;
 import io.quorate.samples.leader.LeaderOnlyJob;
 import io.quorate.samples.lock.EachBackend;
-import io.quorate.samples.lock.FirstLock;
 import io.quorate.samples.lock.GuardedWrite;
 import io.quorate.samples.lock.HangingTask;
 import io.quorate.samples.lock.LimitedJobs;
@@ -70,14 +69,6 @@ final class SamplesTest {
 
     Stream<String> backends() {
         return Stream.of("embedded:", server.uri());
-    }
-
-    @Test
-    void firstLockIsHeld() throws Exception {
-        assertThat(Output.of(() -> FirstLock.main(new String[0])))
-                .singleElement()
-                .asString()
-                .matches("This process holds the lock, token \\d+");
     }
 
     @Test

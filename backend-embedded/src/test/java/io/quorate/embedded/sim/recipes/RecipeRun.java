@@ -114,7 +114,7 @@ public final class RecipeRun {
         restoreLater();
         expect(
                 () -> workloads.stream().allMatch(Workload::hasProgressed),
-                engine.patience()
+                engine.progressLimit()
                         + CLEAN_END_MICROS
                         + workloads.stream().mapToLong(Workload::backlogMicros).sum(),
                 "Progress",

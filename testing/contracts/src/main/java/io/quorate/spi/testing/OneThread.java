@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class OneThread implements Executor {
 
-    private static final long PATIENCE_SECONDS = 30;
+    private static final long WAIT_LIMIT_SECONDS = 30;
 
     private final ThreadPoolExecutor pool;
 
@@ -35,7 +35,7 @@ public final class OneThread implements Executor {
     /** Makes a call on the thread and returns its result, or throws what it throws. */
     public <T> T call(Callable<T> call) throws Exception {
         try {
-            return pool.submit(call).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            return pool.submit(call).get(WAIT_LIMIT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof Exception cause ? cause : e;
         }

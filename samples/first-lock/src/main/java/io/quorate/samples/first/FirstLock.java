@@ -1,4 +1,4 @@
-package io.quorate.samples.lock;
+package io.quorate.samples.first;
 
 import io.quorate.Quorate;
 import io.quorate.lease.LockLease;

@@ -1,0 +1,5 @@
+/** The first program of the README. */
+@NullMarked
+package io.quorate.samples.first;
+
+import org.jspecify.annotations.NullMarked;
