@@ -301,13 +301,13 @@ final class EnsembleMisuseTest {
         Path file = Files.writeString(parent.resolve("file"), "x");
         try (Backend backend = new EmbeddedBackendProvider().create(URI.create("embedded:" + file))) {
             AtomicReference<String> thread = new AtomicReference<>();
-            CompletableFuture<Boolean> told = backend.open(OPTIONS).handle((session, failure) -> {
+            CompletableFuture<Boolean> reported = backend.open(OPTIONS).handle((session, failure) -> {
                 thread.set(Thread.currentThread().getName());
                 // A user may do this there; on a thread of the ensemble it would wait for itself.
                 backend.close();
                 return failure instanceof DataDirectoryException;
             });
-            assertThat(Writers.await(told)).isTrue();
+            assertThat(Writers.await(reported)).isTrue();
             assertThat(thread.get()).isNotEqualTo("quorate-ensemble");
         }
     }

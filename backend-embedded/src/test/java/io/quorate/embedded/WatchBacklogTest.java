@@ -38,7 +38,7 @@ final class WatchBacklogTest {
     private final class View implements WatchListener {
         final Map<Key, String> values = new TreeMap<>();
         final List<WatchBatch> batches = new ArrayList<>();
-        final List<Map<Key, String>> told = new ArrayList<>();
+        final List<Map<Key, String>> reported = new ArrayList<>();
 
         @Override
         public void onBatch(WatchBatch batch) {
@@ -52,7 +52,7 @@ final class WatchBacklogTest {
                     values.remove(change.key());
                 }
             }
-            told.add(Map.copyOf(values));
+            reported.add(Map.copyOf(values));
         }
 
         /** Checks all batches, once no more will come. */
@@ -63,7 +63,7 @@ final class WatchBacklogTest {
                 assertThat(batch.revision())
                         .isGreaterThan(i == 0 ? -1 : batches.get(i - 1).revision());
                 Map.Entry<Long, Map<Key, String>> then = truth.floorEntry(batch.revision());
-                assertThat(told.get(i)).isEqualTo(then.getValue());
+                assertThat(reported.get(i)).isEqualTo(then.getValue());
             }
             assertThat(batches.get(0).changes()).allMatch(WatchBatch.Change.Put.class::isInstance);
             assertThat(values).isEqualTo(truth.lastEntry().getValue());

@@ -17,17 +17,17 @@ import org.junit.jupiter.api.Test;
 /** Events reach a listener that is slow or throws, and whose executor refuses tasks. */
 final class EventsTest {
 
-    private final List<String> told = new ArrayList<>();
+    private final List<String> reported = new ArrayList<>();
     private final List<Runnable> tasks = new ArrayList<>();
 
     /** Records the session or the lock of each event, and the number of dropped ones. */
     private final QuorateListener listener = event -> {
         if (event instanceof SessionEvent.Changed changed) {
-            told.add(String.valueOf(changed.session().value()));
+            reported.add(String.valueOf(changed.session().value()));
         } else if (event instanceof LockEvent.NotAcquired missed) {
-            told.add(missed.family());
+            reported.add(missed.family());
         } else {
-            told.add("dropped " + ((EventsDropped) event).count());
+            reported.add("dropped " + ((EventsDropped) event).count());
         }
     };
 
@@ -47,13 +47,13 @@ final class EventsTest {
         for (int i = 0; i < 3; i++) {
             tell(events, i);
         }
-        assertThat(tasks).as("more would be told at the same time").hasSize(1);
+        assertThat(tasks).as("more would be reported at the same time").hasSize(1);
 
         runTasks();
         tell(events, 3);
         runTasks();
 
-        assertThat(told).containsExactly("0", "1", "2", "3");
+        assertThat(reported).containsExactly("0", "1", "2", "3");
     }
 
     @Test
@@ -74,7 +74,7 @@ final class EventsTest {
         tell(events, 1);
         runTasks();
 
-        assertThat(told).containsExactly("0", "1", "9");
+        assertThat(reported).containsExactly("0", "1", "9");
     }
 
     @Test
@@ -89,7 +89,7 @@ final class EventsTest {
         tell(events, 0);
         tell(events, 1);
 
-        assertThat(told).containsExactly("0", "1");
+        assertThat(reported).containsExactly("0", "1");
     }
 
     @Test
@@ -103,13 +103,13 @@ final class EventsTest {
 
         runTasks();
 
-        assertThat(told)
+        assertThat(reported)
                 .hasSize(Events.MAX_WAITING + 2)
                 .startsWith("dropped 5", "lock-0", "lock-1")
                 .endsWith("7");
         tell(events, 8);
         runTasks();
-        assertThat(told).endsWith("7", "8");
+        assertThat(reported).endsWith("7", "8");
     }
 
     @Test
@@ -126,7 +126,7 @@ final class EventsTest {
 
         tell(events, 1);
 
-        assertThat(told).containsExactly("0", "1");
+        assertThat(reported).containsExactly("0", "1");
     }
 
     @Test
@@ -134,7 +134,7 @@ final class EventsTest {
         assertThat(Events.NONE.isObserved()).isFalse();
         tell(Events.NONE, 1);
 
-        assertThat(told).isEmpty();
+        assertThat(reported).isEmpty();
         assertThat(Events.to(listener, Runnable::run).isObserved()).isTrue();
     }
 }

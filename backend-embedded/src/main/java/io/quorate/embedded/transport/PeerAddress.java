@@ -65,9 +65,9 @@ public record PeerAddress(String host, int port) {
         try {
             return List.of(InetAddress.getAllByName(host));
         } catch (UnknownHostException e) {
-            UnknownHostException told = new UnknownHostException("the host name is unknown");
-            told.initCause(e);
-            throw told;
+            UnknownHostException withoutName = new UnknownHostException("the host name is unknown");
+            withoutName.initCause(e);
+            throw withoutName;
         }
     }
 

@@ -73,7 +73,7 @@ final class DurableStoreTest {
         private final List<LogRecord> records = new ArrayList<>();
         private final DurableStore store;
         private final EnsembleDirectory directory;
-        private final List<Boolean> told = new ArrayList<>();
+        private final List<Boolean> reported = new ArrayList<>();
         private final SimulatedDisk common;
         private @Nullable Throwable failure;
         private boolean lacksThreads;
@@ -146,7 +146,7 @@ final class DurableStoreTest {
 
         @Override
         public void beforeReporting(boolean idle) {
-            told.add(idle);
+            reported.add(idle);
         }
 
         @Override
@@ -504,6 +504,6 @@ final class DurableStoreTest {
         run.store.close();
         run.work();
 
-        assertThat(run.told).containsExactly(true, false);
+        assertThat(run.reported).containsExactly(true, false);
     }
 }

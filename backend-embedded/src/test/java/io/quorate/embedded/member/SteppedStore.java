@@ -96,7 +96,7 @@ public final class SteppedStore implements MemberStore {
     private final Surroundings surroundings;
     private final DurableStore store;
     private final Steps steps = new Steps();
-    private final Told told = new Told();
+    private final Reports reported = new Reports();
 
     /** Appends that are not reported yet, in their order. */
     private final ArrayDeque<Asked> appends = new ArrayDeque<>();
@@ -164,7 +164,7 @@ public final class SteppedStore implements MemberStore {
     @Override
     public void open(Listener listener) {
         member = listener;
-        store.open(told);
+        store.open(reported);
     }
 
     @Override
@@ -395,7 +395,7 @@ public final class SteppedStore implements MemberStore {
     }
 
     /** Hears what becomes of the operations just before the member does. */
-    private final class Told implements Listener {
+    private final class Reports implements Listener {
 
         @Override
         public void recovered(Recovered recovered) {

@@ -38,7 +38,7 @@ record ClientOperation(
     }
 
     /** Returns the last index that the answer revealed. For a session, this is the index at which it was opened. */
-    long told() {
+    long reported() {
         long shown = output instanceof VersionedStore.Found found ? found.modRevision() : revision();
         return Math.max(session, shown);
     }

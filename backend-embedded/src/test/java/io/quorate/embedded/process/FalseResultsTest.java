@@ -68,15 +68,15 @@ class FalseResultsTest {
         write(changes.toArray(new NodeChange[0]));
     }
 
-    private void told(VersionedStore.Input input, boolean latest, VersionedStore.Output output) {
+    private void reported(VersionedStore.Input input, boolean latest, VersionedStore.Output output) {
         time += 2;
         operations.add(new ClientOperation(1, 1, input, latest, time, time + 1, Outcome.ANSWERED, output));
     }
 
     private void notifiedOfAll() {
-        told(new VersionedStore.Create(KEY, "v1"), true, new VersionedStore.Committed(2));
-        told(new VersionedStore.Update(KEY, "v2", VersionedStore.ANY), true, new VersionedStore.Committed(3));
-        told(new VersionedStore.Update(KEY, "v3", VersionedStore.ANY), true, new VersionedStore.Committed(4));
+        reported(new VersionedStore.Create(KEY, "v1"), true, new VersionedStore.Committed(2));
+        reported(new VersionedStore.Update(KEY, "v2", VersionedStore.ANY), true, new VersionedStore.Committed(3));
+        reported(new VersionedStore.Update(KEY, "v3", VersionedStore.ANY), true, new VersionedStore.Committed(4));
     }
 
     private static VersionedStore.Found found(String value, long modified) {
@@ -84,7 +84,7 @@ class FalseResultsTest {
     }
 
     private void read(boolean latest, VersionedStore.Output output) {
-        told(new VersionedStore.Get(KEY), latest, output);
+        reported(new VersionedStore.Get(KEY), latest, output);
     }
 
     private List<String> judged() {
@@ -106,13 +106,13 @@ class FalseResultsTest {
     @Test
     void acknowledgedButUncommittedWriteIsDetected() {
         notifiedOfAll();
-        told(new VersionedStore.Create("kv/1/k2", "v9"), true, new VersionedStore.Committed(5));
+        reported(new VersionedStore.Create("kv/1/k2", "v9"), true, new VersionedStore.Committed(5));
         assertFound("N1");
     }
 
     @Test
     void acknowledgedWriteOfADifferentValueIsDetected() {
-        told(new VersionedStore.Create(KEY, "v9"), true, new VersionedStore.Committed(2));
+        reported(new VersionedStore.Create(KEY, "v9"), true, new VersionedStore.Committed(2));
         assertFound("N1");
     }
 
@@ -125,7 +125,7 @@ class FalseResultsTest {
 
     @Test
     void refusedButCommittedWriteIsDetected() {
-        told(
+        reported(
                 new VersionedStore.Create(KEY, "v1"),
                 true,
                 new VersionedStore.Refused(0, VersionedStore.Reason.KEY_EXISTS));
@@ -153,7 +153,7 @@ class FalseResultsTest {
     void staleReadAfterAWriteToAnotherKeyIsDetected() {
         create(NodeKind.PERSISTENT, "/kv/0/k2", "w1");
         notifiedOfAll();
-        told(new VersionedStore.Create("kv/0/k2", "w1"), true, new VersionedStore.Committed(5));
+        reported(new VersionedStore.Create("kv/0/k2", "w1"), true, new VersionedStore.Committed(5));
         read(true, new VersionedStore.Absent());
         assertFound("N3");
     }

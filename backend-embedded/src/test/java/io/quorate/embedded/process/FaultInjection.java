@@ -386,9 +386,9 @@ final class FaultInjection {
 
     private void separate(String name, Set<Integer> group) throws InterruptedException {
         Set<Integer> others = others(group);
-        boolean told = random.nextInt(3) == 0;
-        count("partition: " + name + (told ? ", reset" : ""));
-        if (told) {
+        boolean reported = random.nextInt(3) == 0;
+        count("partition: " + name + (reported ? ", reset" : ""));
+        if (reported) {
             ensemble.network().refuse(group, others);
         } else {
             ensemble.network().silence(group, others);

@@ -135,7 +135,7 @@ final class MemberProcess {
                 default -> commit(number, op(words));
             }
         } catch (RuntimeException e) {
-            answer(number, told(0, e));
+            answer(number, reported(0, e));
         }
     }
 
@@ -150,7 +150,7 @@ final class MemberProcess {
         long id = on.id().value();
         CompletableFuture<?> unused = on.get(key, mode)
                 .whenComplete((entry, failure) ->
-                        answer(number, failure == null ? found(id, entry.orElse(null)) : told(id, failure)));
+                        answer(number, failure == null ? found(id, entry.orElse(null)) : reported(id, failure)));
     }
 
     private void commit(String number, Op op) {
@@ -158,7 +158,7 @@ final class MemberProcess {
         long id = on.id().value();
         CompletableFuture<?> unused = on.commit(new Commit(List.of(), List.of(op)))
                 .whenComplete((result, failure) -> answer(
-                        number, failure == null ? "committed " + id + " " + result.revision() : told(id, failure)));
+                        number, failure == null ? "committed " + id + " " + result.revision() : reported(id, failure)));
     }
 
     private static Op op(String[] words) {
@@ -217,7 +217,7 @@ final class MemberProcess {
             Thread.currentThread().interrupt();
             return "unknown 0 interrupted";
         } catch (RuntimeException e) {
-            return told(0, e);
+            return reported(0, e);
         }
     }
 
@@ -229,7 +229,7 @@ final class MemberProcess {
         CompletableFuture<?> unused = quorate.configPublisher(ConfigSightings.NAME)
                 .publishAsync(update)
                 .whenComplete((publication, failure) ->
-                        answer(number, failure == null ? "published " + publication.revision() : told(0, failure)));
+                        answer(number, failure == null ? "published " + publication.revision() : reported(0, failure)));
     }
 
     // ---- members
@@ -260,7 +260,7 @@ final class MemberProcess {
     }
 
     /** Returns what the client can conclude from a failure. */
-    private static String told(long session, Throwable failure) {
+    private static String reported(long session, Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         if (CommitFailedException.Reason.KEY_EXISTS.isReasonOf(cause)) {

@@ -167,14 +167,14 @@ final class Round {
      */
     private void awaitSame() throws IOException, InterruptedException {
         long limit = System.nanoTime() + TimeUnit.SECONDS.toNanos(SETTLE_SECONDS);
-        long told = workload.lastTold();
+        long reported = workload.lastTold();
         while (true) {
             committed.catchUp(ensemble);
             List<Long> applied = new ArrayList<>();
             for (int id : ensemble.ids()) {
                 ensemble.status(id).ifPresent(status -> applied.add(status.applied()));
             }
-            long last = Math.max(told, committed.oracle().lastIndex());
+            long last = Math.max(reported, committed.oracle().lastIndex());
             // The ensemble always commits some records, such as renewals of leaderships.
             if (applied.size() == ensemble.size() && applied.stream().allMatch(each -> each >= last)) {
                 return;

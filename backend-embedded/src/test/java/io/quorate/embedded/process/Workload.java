@@ -313,7 +313,7 @@ final class Workload {
 
     /** Returns the last index that a client knows of from a write, a read or the opening of a session. */
     long lastTold() {
-        return operations.stream().mapToLong(ClientOperation::told).max().orElse(0);
+        return operations.stream().mapToLong(ClientOperation::reported).max().orElse(0);
     }
 
     List<GuardedWrite> guarded() {

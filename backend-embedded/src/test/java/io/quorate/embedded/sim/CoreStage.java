@@ -148,8 +148,7 @@ final class CoreStage implements Sweepable {
 
     private void check() {
         world().clients().checkAll();
-        output.add(
-                "clients were told the truth; committed " + world().committed().lastIndex());
+        output.add("clients got true results; committed " + world().committed().lastIndex());
     }
 
     // ---- the sweep

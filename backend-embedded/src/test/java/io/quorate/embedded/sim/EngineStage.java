@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class EngineStage implements Sweepable {
 
     private static final Pattern NOTEWORTHY = Pattern.compile(
-            "(session|told|batch|dies|power cut|process death|halted|stopped|  (truncate|install|keep|recovered|storage"
+            "(session|got|batch|dies|power cut|process death|halted|stopped|  (truncate|install|keep|recovered|storage"
                     + "|send (Diff|Truncate|Snapshot))).*");
 
     private final EnvironmentMutant mutant;
@@ -223,7 +223,7 @@ final class EngineStage implements Sweepable {
         clients.values().forEach(EngineClient::checkOutcomes);
         world().oracle().state().checkInvariants();
         world().oracle().checkOwners();
-        output.add("clients were told the truth; committed " + world().oracle().lastIndex());
+        output.add("clients got true results; committed " + world().oracle().lastIndex());
     }
 
     // ---- the sweep

@@ -100,7 +100,7 @@ final class SessionRecord {
             world.count(Sometimes.SESSION_MOVED);
         } else if (now == SessionState.EXPIRED) {
             world.count(Sometimes.SESSION_EXPIRED);
-            require(oracle().endOf(id) != 0, () -> "is told that it expired, and it did not");
+            require(oracle().endOf(id) != 0, () -> "is notified that it expired, and it did not");
         } else {
             world.count(Sometimes.SESSION_CLOSED);
         }
@@ -149,11 +149,11 @@ final class SessionRecord {
                         ? wrapped.getCause()
                         : failure;
                 if (world.isTracing()) {
-                    world.trace(client, "told " + number + " " + (cause == null ? value : cause));
+                    world.trace(client, "got " + number + " " + (cause == null ? value : cause));
                 }
                 world.mixTrace(number * 31 + (cause == null ? 1 : 2));
                 if (cause == null || cause instanceof CommitFailedException) {
-                    require(number > answered, () -> "is told of operation " + number + " behind " + answered);
+                    require(number > answered, () -> "is notified of operation " + number + " behind " + answered);
                     answered = number;
                     if (sentBeforeSuspension.remove(number)) {
                         world.count(Sometimes.WRITE_RETRIED);
@@ -225,11 +225,13 @@ final class SessionRecord {
 
     /** N1, N3, I13: this session's transaction was committed between call and return, after its last one. */
     private void requireWritten(long calledAt, long revision) {
-        require(revision <= oracle().lastIndex(), () -> "is told of index " + revision + ", which is not committed");
+        require(
+                revision <= oracle().lastIndex(),
+                () -> "is notified of index " + revision + ", which is not committed");
         Txn txn = oracle().at(revision);
         require(
                 txn instanceof Txn.Write write && write.session() == id,
-                () -> "is told of index " + revision + ": " + txn);
+                () -> "is notified of index " + revision + ": " + txn);
         require(
                 revision > calledAt,
                 () -> "wrote at " + revision + ", but " + calledAt + " was applied before it asked");
@@ -271,7 +273,7 @@ final class SessionRecord {
         for (Tagged write : failed) {
             require(
                     oracle().writtenAt(write.value()) == 0,
-                    () -> "was told of a failure, but it is committed: " + write.what());
+                    () -> "was notified of a failure, but it is committed: " + write.what());
         }
         for (Tagged write : unknown) {
             if (oracle().writtenAt(write.value()) != 0) {
@@ -398,7 +400,7 @@ final class SessionRecord {
     private void requireCreationOrder(Listing listing) {
         long last = 0;
         for (Entry entry : listing.entries()) {
-            require(entry.createRevision() >= last, () -> "is told of " + listing + ", not in creation order");
+            require(entry.createRevision() >= last, () -> "is notified of " + listing + ", not in creation order");
             last = entry.createRevision();
         }
     }

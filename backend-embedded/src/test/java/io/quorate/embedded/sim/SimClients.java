@@ -155,10 +155,10 @@ final class SimClients extends Property {
             }
         }
         for (int op = 1; op <= lastOperation; op++) {
-            int told = op;
+            int reported = op;
             require(
                     outcomes[op] != SUCCEEDED || seen[op],
-                    () -> "operation " + told + " succeeded, but is not committed");
+                    () -> "operation " + reported + " succeeded, but is not committed");
         }
     }
 }

@@ -45,8 +45,8 @@ public final class WatchModel {
 
     /** Called for each batch. */
     public void onBatch(WatchBatch batch) {
-        require(!ended, () -> "is told of " + batch + " behind its end");
-        require(batch.initial() != begun, () -> "is told of " + batch);
+        require(!ended, () -> "is notified of " + batch + " behind its end");
+        require(batch.initial() != begun, () -> "is notified of " + batch);
         require(!batch.initial() || !batch.gap(), () -> "begins with a gap");
         require(batch.revision() >= revision, () -> "goes back from " + revision + " to " + batch.revision());
         if (!batch.initial() && !batch.gap()) {
@@ -76,11 +76,13 @@ public final class WatchModel {
         } else if (change instanceof WatchBatch.Change.Removed) {
             require(
                     entries.remove(change.key()) != null,
-                    () -> "is told of the removal of " + change.key() + ", not there");
+                    () -> "is notified of the removal of " + change.key() + ", not there");
         } else if (change instanceof WatchBatch.Change.Joined) {
-            require(tickets.add(change.key()), () -> "is told twice that " + change.key() + " joined");
+            require(tickets.add(change.key()), () -> "is notified twice that " + change.key() + " joined");
         } else {
-            require(tickets.remove(change.key()), () -> "is told that " + change.key() + " left, which was not there");
+            require(
+                    tickets.remove(change.key()),
+                    () -> "is notified that " + change.key() + " left, which was not there");
         }
     }
 

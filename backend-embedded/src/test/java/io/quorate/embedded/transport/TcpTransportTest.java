@@ -68,9 +68,9 @@ class TcpTransportTest {
             PendingHandshakes.close(last);
             await().atMost(TcpNode.LIMIT).until(() -> one.take().size() >= 2 * connections);
             await().atMost(TcpNode.LIMIT).until(() -> one.network.threads.count("") == 1);
-            List<Long> told = new ArrayList<>();
+            List<Long> reported = new ArrayList<>();
             for (Transport.Arrival arrival : one.take()) {
-                told.add(
+                reported.add(
                         arrival instanceof Transport.Arrival.Connected up
                                 ? up.connection()
                                 : -((Transport.Arrival.Disconnected) arrival).connection());
@@ -80,7 +80,7 @@ class TcpTransportTest {
                 inOrder.add(id);
                 inOrder.add(-id);
             }
-            assertThat(told).isEqualTo(inOrder);
+            assertThat(reported).isEqualTo(inOrder);
         }
     }
 
@@ -287,8 +287,8 @@ class TcpTransportTest {
      */
     private static void assertThatAllBelongTogether(TcpNode sender, TcpNode refused) {
         await().atMost(TcpNode.LIMIT).until(() -> {
-            List<Transport.Arrival> told = List.copyOf(sender.take());
-            if (!told.isEmpty() && told.get(told.size() - 1) instanceof Transport.Arrival.Connected last) {
+            List<Transport.Arrival> reported = List.copyOf(sender.take());
+            if (!reported.isEmpty() && reported.get(reported.size() - 1) instanceof Transport.Arrival.Connected last) {
                 sender.transport.send(last.connection(), new PeerMessage.ReadAt(7, 0));
             }
             return refused.take().stream().anyMatch(arrival -> arrival instanceof Transport.Arrival.Received);

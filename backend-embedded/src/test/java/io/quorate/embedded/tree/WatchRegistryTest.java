@@ -18,7 +18,7 @@ class WatchRegistryTest {
     private static final String TICKET = "/q/" + Paths.ticket("w", Fixture.ID, 0);
 
     private final WatchRegistry registry = new WatchRegistry();
-    private final List<String> told = new ArrayList<>();
+    private final List<String> reported = new ArrayList<>();
 
     @Test
     void watchReportsOnlyChangesInItsScope() {
@@ -27,7 +27,7 @@ class WatchRegistryTest {
         watch(3, "/q", Watch.Scope.QUEUE);
         watch(4, "/", Watch.Scope.SUBTREE);
         registry.dispatch(9, deletions("/q", TICKET, "/q/other", "/q/a/b", "/quite", "/z"));
-        assertThat(told)
+        assertThat(reported)
                 .containsExactlyInAnyOrder(
                         "1@9[/q]",
                         "2@9[/q, " + TICKET + ", /q/other, /q/a/b]",
@@ -46,7 +46,7 @@ class WatchRegistryTest {
         registry.removeSession(1);
         assertThat(registry.size()).isZero();
         registry.dispatch(1, deletions("/a/b/c"));
-        assertThat(told).isEmpty();
+        assertThat(reported).isEmpty();
     }
 
     /** The test counts the notified watches instead of measuring time. */
@@ -104,7 +104,7 @@ class WatchRegistryTest {
                 1,
                 Key.of(path),
                 scope,
-                (changes, index) -> told.add(number + "@" + index
+                (changes, index) -> reported.add(number + "@" + index
                         + changes.stream().map(NodeChange::path).toList()));
         registry.add(watcher);
         return watcher;

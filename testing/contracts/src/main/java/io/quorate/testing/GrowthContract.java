@@ -168,16 +168,16 @@ public abstract class GrowthContract extends RecipeContract {
         assertCostDoesNotGrow(watches -> {
             List<Watch> open = new ArrayList<>();
             all(watches, i -> {
-                CompletableFuture<Void> told = new CompletableFuture<>();
+                CompletableFuture<Void> reported = new CompletableFuture<>();
                 open.add(session.watch(Key.of("keys/" + i), Watch.Scope.ENTRY, batch -> {
                     if (!batch.changes().isEmpty()) {
-                        told.complete(null);
+                        reported.complete(null);
                     }
                 }));
                 Commit creation = Commit.builder()
                         .create(Key.of("keys/" + i), Bytes.EMPTY)
                         .build();
-                return session.commit(creation).thenCombine(told, (created, seen) -> created);
+                return session.commit(creation).thenCombine(reported, (created, seen) -> created);
             });
             open.forEach(Watch::close);
             all(

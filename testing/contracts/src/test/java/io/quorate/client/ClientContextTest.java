@@ -19,12 +19,12 @@ final class ClientContextTest {
         ModelFixture model = new ModelFixture(1, Duration.ZERO);
         EventLoop callbacks = model.time().newEventLoop("callbacks");
         RecipeContext context = TestContext.on(model.backend(), model.options("a"), callbacks, callbacks);
-        List<String> told = new ArrayList<>();
+        List<String> reported = new ArrayList<>();
 
-        Subscription timer = context.schedule(ChronoUnit.FOREVER.getDuration(), () -> told.add("it has passed"));
+        Subscription timer = context.schedule(ChronoUnit.FOREVER.getDuration(), () -> reported.add("it has passed"));
 
         model.time().advance(Duration.ofHours(1));
-        assertThat(told).isEmpty();
+        assertThat(reported).isEmpty();
         timer.close();
         model.close();
     }

@@ -22,7 +22,7 @@ final class SessionSourceTest {
     private final SlowBackend backend = new SlowBackend();
     private final SessionSource sessions =
             new SessionSource(backend, SessionOptions.builder("a").build(), Events.NONE, null);
-    private final List<String> told = new ArrayList<>();
+    private final List<String> reported = new ArrayList<>();
 
     @Test
     void callersReceiveTheSessionInTheOrderOfTheirCalls() {
@@ -33,45 +33,46 @@ final class SessionSourceTest {
 
         backend.opened.get(0).complete(new ScriptedSession());
 
-        assertThat(told).containsExactly("1", "2", "3", "4");
+        assertThat(reported).containsExactly("1", "2", "3", "4");
     }
 
     @Test
     void callersGetTheSessionInTheOrderInWhichTheyAsked() {
         sessions.current().whenComplete((live, failure) -> {
-            told.add("1");
+            reported.add("1");
             ask("3");
         });
         ask("2");
 
         backend.opened.get(0).complete(new ScriptedSession());
 
-        assertThat(told).containsExactly("1", "2", "3");
+        assertThat(reported).containsExactly("1", "2", "3");
         ask("4");
-        assertThat(told).endsWith("4");
+        assertThat(reported).endsWith("4");
     }
 
     @Test
     void sessionIsOpenWhenItsCallersReceiveIt() {
         ScriptedSession session = new ScriptedSession();
-        sessions.current().whenComplete((live, failure) -> told.add("open: " + (sessions.openSession() == session)));
+        sessions.current()
+                .whenComplete((live, failure) -> reported.add("open: " + (sessions.openSession() == session)));
 
         backend.opened.get(0).complete(session);
 
-        assertThat(told).containsExactly("open: true");
+        assertThat(reported).containsExactly("open: true");
     }
 
     @Test
     void failureReachesCallersInOrderAndTheNextCallTriesAgain() {
-        sessions.current().whenComplete((live, failure) -> told.add("first " + (failure != null)));
-        sessions.current().whenComplete((live, failure) -> told.add("second " + (failure != null)));
+        sessions.current().whenComplete((live, failure) -> reported.add("first " + (failure != null)));
+        sessions.current().whenComplete((live, failure) -> reported.add("second " + (failure != null)));
 
         backend.opened.get(0).completeExceptionally(new BackendUnavailableException("down", null));
-        assertThat(told).containsExactly("first true", "second true");
+        assertThat(reported).containsExactly("first true", "second true");
 
         ask("again");
         backend.opened.get(1).complete(new ScriptedSession());
-        assertThat(told).endsWith("again");
+        assertThat(reported).endsWith("again");
     }
 
     @Test
@@ -85,7 +86,7 @@ final class SessionSourceTest {
 
         assertThat(sessions.openSession()).isNull();
         assertThat(backend.opened).hasSize(2);
-        assertThat(told).containsExactly("1");
+        assertThat(reported).containsExactly("1");
     }
 
     @Test
@@ -96,10 +97,10 @@ final class SessionSourceTest {
 
         backend.opened.get(0).complete(new ScriptedSession());
 
-        assertThat(told).containsExactly("patient");
+        assertThat(reported).containsExactly("patient");
         sessions.current().cancel(false);
         ask("again");
-        assertThat(told).endsWith("again");
+        assertThat(reported).endsWith("again");
     }
 
     @Test
@@ -123,7 +124,7 @@ final class SessionSourceTest {
     private void ask(String who) {
         sessions.current().whenComplete((live, failure) -> {
             if (live != null) {
-                told.add(who);
+                reported.add(who);
             }
         });
     }

@@ -2,6 +2,7 @@ package io.quorate.embedded.sim.recipes;
 
 import io.quorate.Entry;
 import io.quorate.Key;
+import io.quorate.OutcomeUnknownException;
 import io.quorate.SessionId;
 import io.quorate.TimeoutExceededException;
 import io.quorate.barrier.Arrival;
@@ -69,8 +70,10 @@ final class BarrierWorkload implements Workload {
         private final Set<SessionId> sessions = new HashSet<>();
         private long began;
 
-        /** Whether the last attempt was cancelled. Its ticket may appear during the next one. */
-        private boolean hasCancelled;
+        /**
+         * Whether the last attempt was cancelled or had an unknown outcome. Its ticket may appear during the next one.
+         */
+        private boolean mayHaveLateTicket;
 
         private boolean isDone;
         private int completed;
@@ -112,11 +115,12 @@ final class BarrierWorkload implements Workload {
 
         private void notEntered(@Nullable Throwable failure) {
             Round round = myRound();
-            boolean isCertain = failure instanceof TimeoutExceededException && !hasCancelled;
+            boolean isCertain = failure instanceof TimeoutExceededException && !mayHaveLateTicket;
             if (isCertain && round != null && mayKnow(round)) {
-                engine.violated("AllEnterOrNone", client.name() + " was told that it has not entered " + round.tickets);
+                engine.violated(
+                        "AllEnterOrNone", client.name() + " was notified that it has not entered " + round.tickets);
             }
-            hasCancelled = failure instanceof CancellationException;
+            mayHaveLateTicket = failure instanceof CancellationException || failure instanceof OutcomeUnknownException;
             enterLater();
         }
 
@@ -124,7 +128,7 @@ final class BarrierWorkload implements Workload {
             if (myRound() == null) {
                 engine.violated("AllEnterOrNone", client.name() + " has entered without a round");
             }
-            hasCancelled = false;
+            mayHaveLateTicket = false;
             if (client.userCode() == RecipeClient.UserCode.FAILS
                     || (!engine.areFaultsOver() && client.random().chance(0.1))) {
                 client.later(200, () -> {
@@ -161,7 +165,7 @@ final class BarrierWorkload implements Workload {
             } else if (isBrokenBy(failure) && mayKnow(round)) {
                 round.isBroken = true;
                 if (round.isClosed) {
-                    engine.violated("AllLeaveOrNone", client.name() + " was told that a closed round is broken");
+                    engine.violated("AllLeaveOrNone", client.name() + " was notified that a closed round is broken");
                 }
             }
         }
@@ -267,7 +271,7 @@ final class BarrierWorkload implements Workload {
             }
         }
         if (round.isBroken) {
-            engine.violated("AllLeaveOrNone", "a client was told that a round is broken, which is closed now");
+            engine.violated("AllLeaveOrNone", "a client was notified that a round is broken, which is closed now");
         }
     }
 

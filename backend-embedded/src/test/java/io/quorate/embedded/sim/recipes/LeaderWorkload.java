@@ -265,7 +265,7 @@ final class LeaderWorkload implements Workload {
                 if (candidate.client.isAlive()
                         && (!recorder.violations().isEmpty()
                                 || recorder.terms().size() != recorder.ends().size())) {
-                    engine.violated("WholeTerms", candidate.client.name() + " was told " + recorder);
+                    engine.violated("WholeTerms", candidate.client.name() + " has seen " + recorder);
                 }
             }
         }

@@ -12,12 +12,14 @@ import io.quorate.embedded.sim.SimulatedEngine;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -237,6 +239,12 @@ final class ServiceWorkload implements Workload {
             return false;
         }
         return leaving == 0 && participants.stream().noneMatch(Participant::stillCallsTheLast);
+    }
+
+    /** Returns the longest drain time. The instances begin to close only after all callers have recovered. */
+    @Override
+    public long backlogMicros() {
+        return TimeUnit.MICROSECONDS.convert(Collections.max(DRAIN_TIMES));
     }
 
     private Set<Endpoint> openEndpoints() {

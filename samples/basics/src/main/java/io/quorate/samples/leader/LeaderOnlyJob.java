@@ -36,7 +36,7 @@ public final class LeaderOnlyJob {
     private void run(Backend backend) throws InterruptedException {
         try (Quorate ana = Quorate.builder().ownerName("ana").open(backend);
                 Quorate ben = Quorate.builder().ownerName("ben").open(backend)) {
-            // Owned by a session, so that the story can be told again on the same server, even if this run is killed.
+            // Owned by a session, so that the sample can be run again on the same server, even if this run is killed.
             ben.commit(Commit.builder().createOwned(REPORT, Bytes.utf8("none")).build());
             CountDownLatch doneByAna = new CountDownLatch(2);
             CountDownLatch doneByBen = new CountDownLatch(2);

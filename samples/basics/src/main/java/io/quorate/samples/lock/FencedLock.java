@@ -47,7 +47,7 @@ public final class FencedLock {
         try (Quorate ana = open("ana", uriOfAna);
                 Quorate ben = open("ben", uri);
                 Quorate cleo = open("cleo", uri)) {
-            // Owned by a session, so that the story can be told again on the same server, even if this run is killed.
+            // Owned by a session, so that the sample can be run again on the same server, even if this run is killed.
             ben.commit(Commit.builder().createOwned(BALANCE, Bytes.utf8("100")).build());
             LockLease lease = ana.lock("account").acquire();
             timeline.tell("ana", "holds the lock, token %d; reads %d", lease.token(), balance(ana));

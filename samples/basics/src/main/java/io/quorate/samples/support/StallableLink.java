@@ -14,7 +14,7 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * A network cable that can be stalled: while it is, no byte gets through in either direction, as for a machine that is
- * stopped, swaps itself to death, or collects garbage. No connection is closed by it, so nobody is told.
+ * stopped, swaps itself to death, or collects garbage. No connection is closed by it, so no client is notified.
  */
 public final class StallableLink implements AutoCloseable {
 

@@ -19,7 +19,7 @@ public final class Timeline {
         System.out.printf(Locale.ROOT, "%6.2f s  %-8s %s%n", (ticker.nanos() - start) / 1e9, who, happened);
     }
 
-    /** Returns what was told so far, without the times. */
+    /** Returns what was reported so far, without the times. */
     public List<String> lines() {
         return List.copyOf(lines);
     }

@@ -180,11 +180,11 @@ public abstract class CallbackExecutorContract extends RecipeContract {
             lease.onRevokeRequested(request -> requests.add(request.reason()));
             String reason = "round " + round;
             await(b.lock(NAME).requestRevocationAsync(reason));
-            eventually(() -> requests.contains(reason), "the request is told");
+            eventually(() -> requests.contains(reason), "the request is reported");
 
             fixture().deleteRaw(lease.guard().key());
 
-            eventually(() -> !losses.isEmpty(), "the loss is told");
+            eventually(() -> !losses.isEmpty(), "the loss is reported");
             assertThat(losses).containsExactly(LossCause.ENTRY_DELETED);
         }
     }
@@ -197,9 +197,9 @@ public abstract class CallbackExecutorContract extends RecipeContract {
         latch.start();
         for (int round = 1; round <= ROUNDS; round++) {
             int terms = round;
-            eventually(() -> recorder.terms().size() == terms, "the term is told");
+            eventually(() -> recorder.terms().size() == terms, "the term is reported");
             fixture().deleteRaw(recorder.terms().get(terms - 1).guard().key());
-            eventually(() -> recorder.losses().size() == terms, "its loss is told");
+            eventually(() -> recorder.losses().size() == terms, "its loss is reported");
         }
     }
 
@@ -221,7 +221,7 @@ public abstract class CallbackExecutorContract extends RecipeContract {
             int terms = round;
             eventually(() -> runs.size() == terms, "the body runs");
             fixture().deleteRaw(runs.get(terms - 1).guard().key());
-            eventually(() -> recorder.losses().size() == terms, "the body has stopped and the loss is told");
+            eventually(() -> recorder.losses().size() == terms, "the body has stopped and the loss is reported");
         }
     }
 
@@ -229,10 +229,10 @@ public abstract class CallbackExecutorContract extends RecipeContract {
     void eventsArriveInOrder() {
         HostileExecutor executor = newExecutor("a");
         executor.beErratic();
-        List<String> told = new CopyOnWriteArrayList<>();
+        List<String> reported = new CopyOnWriteArrayList<>();
         QuorateListener listener = event -> {
             if (!(event instanceof SessionEvent.Changed || event instanceof SessionEvent.OperationEnded)) {
-                told.add(event.getClass().getSimpleName());
+                reported.add(event.getClass().getSimpleName());
             }
         };
         Quorate a = open("a", options -> options.callbackExecutor(executor).listener(listener));
@@ -242,10 +242,10 @@ public abstract class CallbackExecutorContract extends RecipeContract {
             expected.addAll(List.of("Acquired", "Released"));
         }
 
-        eventually(() -> told.size() >= expected.size(), "all events are told");
-        assertThat(told).hasSizeGreaterThanOrEqualTo(expected.size()).containsOnly("Acquired", "Released");
-        for (int i = 0; i < told.size(); i++) {
-            assertThat(told.get(i)).isEqualTo(i % 2 == 0 ? "Acquired" : "Released");
+        eventually(() -> reported.size() >= expected.size(), "all events are reported");
+        assertThat(reported).hasSizeGreaterThanOrEqualTo(expected.size()).containsOnly("Acquired", "Released");
+        for (int i = 0; i < reported.size(); i++) {
+            assertThat(reported.get(i)).isEqualTo(i % 2 == 0 ? "Acquired" : "Released");
         }
     }
 
@@ -278,27 +278,27 @@ public abstract class CallbackExecutorContract extends RecipeContract {
         Quorate a = openErratic("a");
         ConfigPublisher publisher = open("b").configPublisher(NAME);
         ConfigWatcher<Limit> watcher = a.watchConfig(NAME, Limit.class);
-        List<Integer> told = new CopyOnWriteArrayList<>();
-        watcher.onChange(change -> told.add(change.after().value().max()));
+        List<Integer> reported = new CopyOnWriteArrayList<>();
+        watcher.onChange(change -> reported.add(change.after().value().max()));
         for (int round = 1; round <= ROUNDS; round++) {
             int value = round;
             await(publisher.publishAsync(ConfigUpdate.create().set("max", "" + value)));
-            eventually(() -> told.contains(value), "the publish is told");
+            eventually(() -> reported.contains(value), "the publish is reported");
             assertThat(watcher.current().value().max()).isEqualTo(value);
         }
-        assertThat(told).isSorted().doesNotHaveDuplicates();
+        assertThat(reported).isSorted().doesNotHaveDuplicates();
     }
 
     @Test
     void circuitBreakerTellsItsNewestChange() {
         CircuitBreaker breaker = openErratic("a").circuitBreaker(NAME);
-        List<Boolean> told = new CopyOnWriteArrayList<>();
-        breaker.onChange(change -> told.add(change.override().isPresent()));
+        List<Boolean> reported = new CopyOnWriteArrayList<>();
+        breaker.onChange(change -> reported.add(change.override().isPresent()));
         for (int round = 0; round < ROUNDS; round++) {
             await(breaker.overrideAsync(ManualOverride.forcedOpen("maintenance", Duration.ofHours(1))));
-            eventually(() -> !told.isEmpty() && told.get(told.size() - 1), "the override is told");
+            eventually(() -> !reported.isEmpty() && reported.get(reported.size() - 1), "the override is reported");
             await(breaker.clearOverrideAsync());
-            eventually(() -> !told.get(told.size() - 1), "its end is told");
+            eventually(() -> !reported.get(reported.size() - 1), "its end is reported");
         }
     }
 

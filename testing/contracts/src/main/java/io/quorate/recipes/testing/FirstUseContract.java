@@ -224,7 +224,7 @@ public abstract class FirstUseContract extends RecipeContract {
             lease.onRevokeRequested(request -> requests.add(request.reason()));
             assertThat(atOnce(client -> client.lock(name).requestRevocationAsync("please")))
                     .containsOnly(1);
-            eventually(() -> !requests.isEmpty(), "the holder is told");
+            eventually(() -> !requests.isEmpty(), "the holder is notified");
             await(lease.closeAsync());
         });
     }

@@ -248,10 +248,10 @@ interface SessionContract extends ContractWorld {
     default void statesArriveInOrderAfterTheirPublication() {
         fixture().require(FaultKind.CUT);
         Session session = openElsewhere("tester");
-        Queue<SessionState> told = new ConcurrentLinkedQueue<>();
+        Queue<SessionState> reported = new ConcurrentLinkedQueue<>();
         Queue<SessionState> published = new ConcurrentLinkedQueue<>();
         session.onState(state -> {
-            told.add(state);
+            reported.add(state);
             published.add(session.state());
         });
         fixture().cut(session);
@@ -259,8 +259,8 @@ interface SessionContract extends ContractWorld {
         fixture().restore(session);
         eventually(() -> session.state() == SessionState.CONNECTED, "the session is connected again");
         session.close();
-        assertThat(told).containsExactly(SessionState.SUSPENDED, SessionState.CONNECTED, SessionState.CLOSED);
-        assertThat(published).containsExactlyElementsOf(told);
+        assertThat(reported).containsExactly(SessionState.SUSPENDED, SessionState.CONNECTED, SessionState.CLOSED);
+        assertThat(published).containsExactlyElementsOf(reported);
     }
 
     @Test
@@ -268,39 +268,39 @@ interface SessionContract extends ContractWorld {
     default void expiryIsTheLastState() {
         fixture().require(FaultKind.EXPIRE);
         Session session = openElsewhere("tester");
-        Queue<SessionState> told = new ConcurrentLinkedQueue<>();
-        session.onState(told::add);
+        Queue<SessionState> reported = new ConcurrentLinkedQueue<>();
+        session.onState(reported::add);
         fixture().expire(session);
         eventually(() -> session.state() == SessionState.EXPIRED, "the session learns of its expiry");
         session.close();
         assertThat(session.state()).isEqualTo(SessionState.EXPIRED);
-        assertThat(told).endsWith(SessionState.EXPIRED).containsOnlyOnce(SessionState.EXPIRED);
+        assertThat(reported).endsWith(SessionState.EXPIRED).containsOnlyOnce(SessionState.EXPIRED);
     }
 
     @Test
     default void closedSubscriptionHearsNoStates() {
         Session session = open();
-        Queue<SessionState> told = new ConcurrentLinkedQueue<>();
+        Queue<SessionState> reported = new ConcurrentLinkedQueue<>();
         Queue<SessionState> others = new ConcurrentLinkedQueue<>();
-        Subscription subscription = session.onState(told::add);
+        Subscription subscription = session.onState(reported::add);
         session.onState(others::add);
         subscription.close();
         subscription.close();
         session.close();
-        assertThat(told).isEmpty();
+        assertThat(reported).isEmpty();
         assertThat(others).containsExactly(SessionState.CLOSED);
     }
 
     @Test
     default void stateListenerThatThrowsHurtsNoOther() {
         Session session = open();
-        Queue<SessionState> told = new ConcurrentLinkedQueue<>();
+        Queue<SessionState> reported = new ConcurrentLinkedQueue<>();
         for (UserFailure failure : UserFailure.values()) {
             session.onState(state -> failure.raise());
         }
-        session.onState(told::add);
+        session.onState(reported::add);
         session.close();
-        assertThat(told).containsExactly(SessionState.CLOSED);
+        assertThat(reported).containsExactly(SessionState.CLOSED);
     }
 
     @Test
@@ -378,25 +378,25 @@ interface SessionContract extends ContractWorld {
         // A caller that asks for another session when this one ends must not get the same one again.
         fixture().require(FaultKind.CUT, FaultKind.EXPIRE);
         Session session = open();
-        List<SessionState> told = new CopyOnWriteArrayList<>();
+        List<SessionState> reported = new CopyOnWriteArrayList<>();
         session.watch(A, Watch.Scope.ENTRY, new WatchListener() {
             @Override
             public void onBatch(WatchBatch batch) {}
 
             @Override
             public void onEnd(QuorateException cause) {
-                told.add(session.state());
+                reported.add(session.state());
             }
         });
         fixture().cut(session);
         eventually(() -> session.state() == SessionState.SUSPENDED, "the connection is lost");
         CompletableFuture<?> ticket =
-                session.enqueue(QUEUE, "w", null).whenComplete((result, failure) -> told.add(session.state()));
+                session.enqueue(QUEUE, "w", null).whenComplete((result, failure) -> reported.add(session.state()));
         fixture().expire(session);
         fixture().restore(session);
         eventually(ticket::isDone, "the enqueue fails");
-        eventually(() -> told.size() == 2, "the watch and the ticket were notified");
-        assertThat(told).containsOnly(SessionState.EXPIRED);
+        eventually(() -> reported.size() == 2, "the watch and the ticket were notified");
+        assertThat(reported).containsOnly(SessionState.EXPIRED);
     }
 
     @Test

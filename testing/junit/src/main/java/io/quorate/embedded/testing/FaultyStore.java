@@ -38,10 +38,10 @@ final class FaultyStore implements MemberStore {
 
     /** Runs an operation that needs an fsync, unless the fsync fails. */
     private void force(Runnable operation) {
-        Listener told = listener;
-        if (!failed && faults.failsForce() && told != null) {
+        Listener reported = listener;
+        if (!failed && faults.failsForce() && reported != null) {
             failed = true;
-            told.failed(new IOException("fsync: Input/output error (a fault that the test has injected)"));
+            reported.failed(new IOException("fsync: Input/output error (a fault that the test has injected)"));
         } else if (!failed) {
             operation.run();
         }

@@ -207,18 +207,18 @@ class FaultsTest {
     @Test
     void pausedClientRunsNoCallbacksAndLosesItsLock(Quorate holder, Quorate next, Faults faults) throws Exception {
         LockLease lease = holder.lock("orders").acquire();
-        AtomicBoolean told = new AtomicBoolean();
-        lease.onLost(cause -> told.set(true));
+        AtomicBoolean reported = new AtomicBoolean();
+        lease.onLost(cause -> reported.set(true));
         Fault pause = faults.pause(holder);
 
         try (LockLease taken = next.lock("orders").acquire(Duration.ofSeconds(60))) {
             assertThat(taken.token()).isGreaterThan(lease.token());
-            assertThat(told).as("its callbacks do not run").isFalse();
+            assertThat(reported).as("its callbacks do not run").isFalse();
             assertThat(lease.isHeld()).as("a direct call shows the loss").isFalse();
 
             pause.heal();
 
-            eventually("it is reported", told::get);
+            eventually("it is reported", reported::get);
         }
     }
 
@@ -289,8 +289,8 @@ class FaultsTest {
     void writeWhoseReplyIsLostHappensOnce(Quorate client, Faults faults) throws Exception {
         Session session = session(client);
         List<SessionState> states = new CopyOnWriteArrayList<>();
-        try (Subscription told = session.onState(states::add)) {
-            assertThat(told).isNotNull();
+        try (Subscription reported = session.onState(states::add)) {
+            assertThat(reported).isNotNull();
             Fault lost = faults.loseReplyAfterCommit(client);
             // A second create of the same key would fail.
             get(create(client, KEY));

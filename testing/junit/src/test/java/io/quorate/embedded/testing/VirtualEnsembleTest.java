@@ -312,11 +312,11 @@ final class VirtualEnsembleTest {
             VirtualClient app = ensemble.client("app");
             VirtualClient other = ensemble.client("other");
             Session session = ensemble.await(app.quorate().session());
-            List<String> told = new ArrayList<>();
-            session.onState(state -> told.add(state.name()));
-            session.watch(Key.of("/a"), Watch.Scope.ENTRY, batch -> told.add(batch.gap() ? "gap" : "batch"));
+            List<String> reported = new ArrayList<>();
+            session.onState(state -> reported.add(state.name()));
+            session.watch(Key.of("/a"), Watch.Scope.ENTRY, batch -> reported.add(batch.gap() ? "gap" : "batch"));
             ensemble.clock().advance(Duration.ofSeconds(1));
-            told.clear();
+            reported.clear();
 
             session.eventLoop().execute(() -> {
                 // The event loop is executing a task during all of this.
@@ -333,7 +333,7 @@ final class VirtualEnsembleTest {
             });
             ensemble.clock().advance(Duration.ofSeconds(5));
 
-            assertThat(told)
+            assertThat(reported)
                     .containsExactly("batch", SessionState.SUSPENDED.name(), SessionState.CONNECTED.name(), "gap");
         }
     }
@@ -368,7 +368,8 @@ final class VirtualEnsembleTest {
         other.start();
         other.join(10_000);
         assertThat(message)
-                .isCompletedWithValueMatching(told -> told.contains("virtual time belongs to thread"), "the reason");
+                .isCompletedWithValueMatching(
+                        reported -> reported.contains("virtual time belongs to thread"), "the reason");
     }
 
     @Test
