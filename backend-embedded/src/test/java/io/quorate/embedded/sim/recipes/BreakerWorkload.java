@@ -72,6 +72,9 @@ final class BreakerWorkload implements Workload {
         });
     }
 
+    /** A probe that runs. */
+    private record Probe(long epoch, long beganNanos) {}
+
     /** The breaker of one client. */
     private final class Instance {
         private final RecipeClient client;
@@ -81,10 +84,7 @@ final class BreakerWorkload implements Workload {
         /** The last epoch that it saw. */
         private long lookedAt;
 
-        /** The number of running probes, and their epoch. */
-        private int probes;
-
-        private long probedEpoch;
+        private final List<Probe> probes = new ArrayList<>();
 
         Instance(RecipeClient client) {
             this.client = client;
@@ -104,16 +104,21 @@ final class BreakerWorkload implements Workload {
             CircuitBreaker.View view = breaker.view();
             boolean isProbe = view.state() == CircuitBreaker.State.HALF_OPEN
                     && view.authority() == CircuitBreaker.Authority.CLUSTER;
-            long probed = isProbe ? view.epoch() : -1;
+            long now = client.quorate().context().ticker().nanos();
+            Probe probe = new Probe(view.epoch(), now);
             if (isProbe) {
-                probes = probed == probedEpoch ? probes + 1 : 1;
-                probedEpoch = probed;
-                truth.checkProbes(client, probed, probes);
+                // A probe that is overdue has failed, although its code may still run. Others may remove its permit.
+                long timeout = optionsOf(client.release()).probeTimeout().toNanos();
+                probes.removeIf(earlier -> earlier.epoch() != probe.epoch() || now - earlier.beganNanos() >= timeout);
+                probes.add(probe);
+                truth.checkProbes(client, probe.epoch(), probes.size());
             }
             client.later(
                     15,
                     () -> client.whenNotHanging(() -> {
-                        probes -= probed == probedEpoch ? 1 : 0;
+                        if (isProbe) {
+                            probes.remove(probe);
+                        }
                         answer(permission);
                     }));
         }
