@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Mutates the sources of the recipes, one mutant at a time, and runs schedules until one detects each. */
+/**
+ * Mutates the sources of the recipes, one mutant at a time, and runs schedules until one detects each. The system
+ * property {@code quorate.workload} skips the schedules of other workloads, which shortens the search for a new seed.
+ */
 public final class RecipeMutants {
 
     private RecipeMutants() {}
@@ -40,9 +43,10 @@ public final class RecipeMutants {
      * null.
      */
     static @Nullable String firstFailure(String mistake, int schedules) {
-        return KnownSeeds.firstFailure(
-                mistake,
-                schedules,
-                seed -> new RecipeRun(seed).run(RecipeRun.EVENTS).failure());
+        String workload = System.getProperty("quorate.workload", "");
+        return KnownSeeds.firstFailure(mistake, schedules, seed -> {
+            RecipeRun run = new RecipeRun(seed);
+            return run.hasWorkload(workload) ? run.run(RecipeRun.EVENTS).failure() : null;
+        });
     }
 }
