@@ -184,7 +184,6 @@ final class Balance {
 
     /** Sets how many shards each member should have. If no member takes shards, all keep what they have. */
     private void setTargets() {
-        shares.forEach(share -> share.target = share.owned.size());
         if (takers().findAny().isEmpty()) {
             return;
         }

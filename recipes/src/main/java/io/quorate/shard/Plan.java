@@ -77,6 +77,9 @@ record Plan(int shards, List<Slot> slots) {
         Fields fields = Fields.parse(HEADING, value)
                 .orElseThrow(() -> new IllegalArgumentException("it does not begin with '" + HEADING + "'"));
         int shards = Integer.parseInt(fields.find("shards").orElse(""));
+        if (shards < 1 || shards > ShardOwner.MAX_SHARDS) {
+            throw new IllegalArgumentException("no service has " + shards + " shards");
+        }
         BitSet seen = new BitSet();
         List<Slot> slots = new ArrayList<>();
         for (Optional<String> line = fields.find("member0");

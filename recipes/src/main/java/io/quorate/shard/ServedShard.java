@@ -61,7 +61,7 @@ final class ServedShard {
     final class Run {
 
         private final Shard shard;
-        private volatile @Nullable Thread thread = Thread.currentThread();
+        private volatile @Nullable Thread thread;
         private boolean isOverdue;
 
         private Run(Shard shard) {
@@ -70,6 +70,13 @@ final class ServedShard {
 
         Shard shard() {
             return shard;
+        }
+
+        /**
+         * Records the thread of a blocking task. An asynchronous task has none: its thread continues with other work.
+         */
+        void occupyThread() {
+            thread = Thread.currentThread();
         }
 
         /** Reports the end of the task, before the election learns of it. Any thread may call it. */
@@ -172,7 +179,7 @@ final class ServedShard {
         return Optional.ofNullable(latest).map(Run::shard).filter(Shard::isHeld);
     }
 
-    /** Returns whether the calling thread has begun a task that still runs. */
+    /** Returns whether the calling thread runs the blocking task. */
     boolean isOnTaskThread() {
         Run run = latest;
         return run != null && run.thread == Thread.currentThread();

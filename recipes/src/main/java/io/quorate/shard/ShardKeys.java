@@ -52,7 +52,8 @@ final class ShardKeys {
     /** Returns the shard of a queue of owners; -1 if it is another program's. */
     static int shard(Key queue) {
         try {
-            return Integer.parseInt(queue.name());
+            int shard = Integer.parseInt(queue.name());
+            return queue.name().equals(Integer.toString(shard)) ? shard : -1;
         } catch (NumberFormatException e) {
             return -1;
         }

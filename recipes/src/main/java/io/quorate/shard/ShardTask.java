@@ -21,6 +21,7 @@ interface ShardTask {
     static ShardTask blocking(LeaseTask<? super Shard> task) {
         return (election, begin) -> election.task(term -> {
             ServedShard.Run run = begin.apply(term);
+            run.occupyThread();
             try {
                 task.run(run.shard());
             } catch (Throwable e) {
