@@ -3,7 +3,9 @@ package io.quorate.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Keys stay in their shards for ever, and fill them evenly. */
@@ -15,6 +17,8 @@ class ShardMapTest {
         assertThat(ShardMap.shardOf("123456789", 4096)).isEqualTo(0x926);
         assertThat(ShardMap.shardOf("123456789", 1000)).isEqualTo(262);
         assertThat(ShardMap.shardOf("", 7)).isZero();
+        ShardMap map = new ShardMap(1, Collections.nCopies(1000, Optional.empty()));
+        assertThat(map.shardOf("123456789")).isEqualTo(262);
     }
 
     @Test

@@ -35,8 +35,6 @@ abstract class ShardsOnModel extends RecipeContract {
 
     static final String NAME = "carts";
     static final Key PLAN = ShardOwner.ROOT.child(NAME).child("plan");
-    static final QuorateException OVERLOADED =
-            new BackendUnavailableException(BackendUnavailableException.Reason.OVERLOADED, "a limit is reached", null);
 
     final ServiceLog log = new ServiceLog();
     private final List<ShardHost> hosts = new ArrayList<>();
@@ -57,6 +55,11 @@ abstract class ShardsOnModel extends RecipeContract {
         pass(100);
         assertThat(fixture().audit().watches()).isZero();
         assertThat(log.violations()).isEmpty();
+    }
+
+    static QuorateException overloaded() {
+        return new BackendUnavailableException(
+                BackendUnavailableException.Reason.OVERLOADED, "a limit is reached", null);
     }
 
     final VirtualTime time() {
@@ -160,12 +163,12 @@ abstract class ShardsOnModel extends RecipeContract {
                 return tracked((Subscription) call.get(), sessionListeners);
             } else if (method.equals("watch") && Watch.Scope.SUBTREE.equals(arguments.get(1))) {
                 if (isWatchRefused) {
-                    throw OVERLOADED;
+                    throw overloaded();
                 }
                 Watch watch = (Watch) call.get();
                 endWatch = () -> {
                     watch.close();
-                    ((WatchListener) requireNonNull(arguments.get(2))).onEnd(OVERLOADED);
+                    ((WatchListener) requireNonNull(arguments.get(2))).onEnd(overloaded());
                 };
                 return watch;
             }
