@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * runs, and are paused. In some runs, an operator deletes tickets and the entry of the job instead. Then the clocks are
  * equal, because only the entry corrects them.
  *
- * <p>Each release may have another schedule and other options. Tasks fail or hang.
+ * <p>Each release may have another schedule and other options. Tasks fail or hang. In some runs, one instance has an
+ * hourly schedule that never becomes due. It keeps its term until it runs the due time of a waiting instance.
  *
  * <p>N11: at any real time, at most one task works under a proven term. No due time runs twice, unless lost runs are
  * repeated, and then with a larger token. The claimed due times in the entry increase. No due time runs that lies
@@ -40,6 +42,7 @@ final class JobWorkload implements Workload {
     private static final Key ENTRY = Key.of("/jobs/entries").child(NAME);
     private static final Instant BEGINNING = Instant.parse("2026-01-01T00:00:00Z");
     private static final List<Interval> SCHEDULES = List.of(new Interval(50), new Interval(1_300), new Interval(70));
+    private static final Interval HOURLY = new Interval(3_600_000);
     private static final int LARGEST_SKEW_MILLIS = 400;
 
     private final SimulatedEngine engine;
@@ -48,6 +51,7 @@ final class JobWorkload implements Workload {
     private final boolean repeatsLostRuns;
     private final boolean restartsAndPauses;
     private final boolean changesSchedule;
+    private final boolean hasHourlyInstance;
     private final int firstVariant;
     private final Duration tolerance;
     private final JobLedger ledger = new JobLedger();
@@ -76,6 +80,8 @@ final class JobWorkload implements Workload {
         this.changesSchedule = engine.random().chance(0.7);
         this.firstVariant = engine.random().below(6);
         this.tolerance = Duration.ofMillis(engine.random().between(100, 10_000));
+        // A further random number would invalidate the recorded seeds of all mutants whose schedules have a job.
+        this.hasHourlyInstance = tolerance.toMillis() % 7 == 0;
     }
 
     /** A schedule that may be shorter than {@link Schedule#every} allows. */
@@ -88,6 +94,10 @@ final class JobWorkload implements Workload {
 
     private Instant trueTime() {
         return BEGINNING.plusMillis(engine.now() / 1_000);
+    }
+
+    private boolean hasLiveInstance(Predicate<Interval> schedule) {
+        return instances.stream().anyMatch(each -> each.isLive() && schedule.test(each.schedule));
     }
 
     /** The job instance of one client. */
@@ -106,8 +116,13 @@ final class JobWorkload implements Workload {
         Instance(RecipeClient client) {
             this.client = client;
             // The third release rolls the schedule back.
-            this.schedule = SCHEDULES.get((firstVariant / 2 + (changesSchedule ? client.release() % 2 : 0)) % 3);
+            Interval released = SCHEDULES.get((firstVariant / 2 + (changesSchedule ? client.release() % 2 : 0)) % 3);
+            this.schedule = hasHourlyInstance && !hasLiveInstance(HOURLY::equals) ? HOURLY : released;
             setClock();
+        }
+
+        boolean isLive() {
+            return client.isAlive() && !client.isClosing();
         }
 
         private void setClock() {
@@ -149,9 +164,7 @@ final class JobWorkload implements Workload {
                 return;
             }
             CompletableFuture<?> done = CompletableFuture.completedFuture(null);
-            switch (restartsAndPauses
-                    ? client.random().below(6)
-                    : 1 + 3 * client.random().below(4)) {
+            switch (nextChange()) {
                 case 0 -> {
                     client.trace(() -> "closes its job and starts another");
                     job = null;
@@ -172,6 +185,16 @@ final class JobWorkload implements Workload {
                     client.later(1_000, this::change);
                 }
             });
+        }
+
+        private int nextChange() {
+            if (hasHourlyInstance && engine.areFaultsOver() && hasLiveInstance(SCHEDULES::contains)) {
+                // Only resume. A request or a restart would end the hourly term, and let a waiting instance lead.
+                return 3;
+            }
+            return restartsAndPauses
+                    ? client.random().below(6)
+                    : 1 + 3 * client.random().below(4);
         }
 
         private CompletableFuture<?> run(JobRun run) {
@@ -343,7 +366,7 @@ final class JobWorkload implements Workload {
             return Optional.empty();
         }
         return instances.stream()
-                .filter(each -> each.client.isAlive() && !each.client.isClosing() && each.job != null)
+                .filter(each -> each.isLive() && each.job != null)
                 .flatMap(each -> {
                     // If the schedule has never changed, an instance also answers for the time before its start.
                     boolean isLater = deployed.size() > 1 && each.startedAt.isAfter(first);
