@@ -44,6 +44,8 @@ final class CronScheduleTest {
                     0 9 * * 7            | 2026-01-02T10:00 | 2026-01-04T09:00
                     0 9 * * FRI-SUN      | 2026-01-04T09:00 | 2026-01-09T09:00
                     0 9 * * FRI-MON/2    | 2026-01-04T09:00 | 2026-01-09T09:00
+                    0 0 0 30-2 * *       | 2026-01-31T00:00 | 2026-02-01T00:00
+                    0 0 0 30-2 * *       | 2026-02-01T00:00 | 2026-02-02T00:00
                     0 0 0 L * *          | 2026-01-31T00:00 | 2026-02-28T00:00
                     0 0 0 L-2 * *        | 2026-01-01T00:00 | 2026-01-29T00:00
                     0 0 0 LW * *         | 2026-01-01T00:00 | 2026-01-30T00:00
@@ -77,6 +79,7 @@ final class CronScheduleTest {
                     0 0 9 ? * MON-FRI *  | 2026-01-02T09:00 | 2026-01-05T09:00
                     0 0 9 ? * L          | 2026-01-01T00:00 | 2026-01-03T09:00
                     0 0 9 L-3W * ?       | 2026-02-26T00:00 | 2026-03-27T09:00
+                    0 0 9 L-30W * ?      | 2026-04-01T00:00 | 2026-05-01T09:00
                     0 /5 * * * ?         | 2026-01-01T00:07 | 2026-01-01T00:10
                     0 0 9 /5 * ?         | 2026-01-02T00:00 | 2026-01-06T09:00
                     0 0/0 9 * * ?        | 2026-01-01T09:00 | 2026-01-02T09:00
@@ -87,6 +90,11 @@ final class CronScheduleTest {
     void quartzNumbersTheDaysFromSunday(String expression, LocalDateTime after, LocalDateTime next) {
         assertThat(Schedule.quartzCron(expression, ZoneOffset.UTC).next(after.toInstant(ZoneOffset.UTC)))
                 .contains(next.toInstant(ZoneOffset.UTC));
+    }
+
+    @Test
+    void scheduleNamesItsExpressionAndZone() {
+        assertThat(Schedule.cron("30 8 * * MON", BERLIN)).hasToString("cron 30 8 * * MON in Europe/Berlin");
     }
 
     @Test
