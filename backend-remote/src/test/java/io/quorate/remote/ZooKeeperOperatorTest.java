@@ -224,7 +224,7 @@ final class ZooKeeperOperatorTest {
         Session reader = open(backend);
         Entry read = await(reader.get(key, Read.LATEST)).orElseThrow();
 
-        ZKUtil.deleteRecursive(raw(), "/wiped");
+        deleteNodesOfTheAdapter("/wiped");
         await(open(backend).commit(creation));
 
         assertThatThrownBy(
@@ -239,7 +239,7 @@ final class ZooKeeperOperatorTest {
         await(session.commit(Commit.builder().create(key, null).build()));
         Entry read = await(session.get(key, Read.LATEST)).orElseThrow();
 
-        ZKUtil.deleteRecursive(raw(), "/counters/quorate/incarnations");
+        deleteNodesOfTheAdapter("/counters/quorate/incarnations");
         await(session.commit(Commit.builder().delete(read).build()));
 
         assertThat(await(session.get(key, Read.LATEST))).isEmpty();
