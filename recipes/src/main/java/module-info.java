@@ -16,6 +16,7 @@ module io.quorate.recipes {
 
     exports io.quorate;
     exports io.quorate.spi;
+    exports io.quorate.spi.kit;
     exports io.quorate.internal to
             io.quorate.backend.embedded,
             io.quorate.backend.remote,

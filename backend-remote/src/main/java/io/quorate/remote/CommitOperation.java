@@ -8,6 +8,7 @@ import io.quorate.Guard;
 import io.quorate.Op;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.QuorateException;
+import io.quorate.spi.kit.OperationFuture;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;

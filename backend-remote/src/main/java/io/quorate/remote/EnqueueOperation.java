@@ -10,6 +10,7 @@ import io.quorate.QuorateException;
 import io.quorate.spi.QueueEntry;
 import io.quorate.spi.Ticket;
 import io.quorate.spi.TicketName;
+import io.quorate.spi.kit.OperationFuture;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;

@@ -2,6 +2,7 @@ package io.quorate.remote;
 
 import io.quorate.Subscription;
 import io.quorate.spi.Ticker;
+import io.quorate.spi.kit.SessionEventLoop;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

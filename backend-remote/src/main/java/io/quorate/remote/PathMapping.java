@@ -18,7 +18,6 @@ final class PathMapping {
     /** The value of the high byte of {@code ephemeralOwner} by which ZooKeeper marks nodes with a time to live. */
     private static final int TTL_MARK = 0xff;
 
-    private final Key namespace;
     private final String root;
     private final String privateRoot;
 
@@ -29,7 +28,6 @@ final class PathMapping {
      * @param session the namespace of the session, relative to that
      */
     PathMapping(Key backend, Key session) {
-        namespace = session;
         String base = backend.isRoot() ? "" : backend.toString();
         root = session.isRoot() ? base : base + session;
         privateRoot = base + "/quorate";
@@ -38,13 +36,6 @@ final class PathMapping {
     /** Returns the node below which the adapter keeps its own nodes. */
     String privateRoot() {
         return privateRoot;
-    }
-
-    /** Refuses a key that is too long together with the namespace of the session. */
-    void refuseTooLong(Key key) {
-        if (!key.isRoot() && !namespace.isRoot()) {
-            Key unused = namespace.resolve(key.toString());
-        }
     }
 
     /** Returns the path of a key. */

@@ -2,6 +2,7 @@ package io.quorate.remote;
 
 import io.quorate.QuorateException;
 import io.quorate.spi.Read;
+import io.quorate.spi.kit.OperationFuture;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,6 @@
 package io.quorate.remote;
 
+import io.quorate.spi.kit.SessionEventLoop;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -4,9 +4,10 @@ import io.quorate.QuorateException;
 import io.quorate.Subscription;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.Ticker;
+import io.quorate.spi.kit.Proofs;
+import io.quorate.spi.kit.SessionEventLoop;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException.Code;
@@ -113,9 +114,8 @@ final class Renewal {
         this.dispatcher = dispatcher;
         this.requests = requests;
         long nanos = timeout.toNanos();
-        long margin = Math.max(TimeUnit.MILLISECONDS.toNanos(50), nanos / 50);
         this.intervalNanos = nanos / 6;
-        this.provenNanos = nanos / 2 - margin;
+        this.provenNanos = nanos / 2 - Proofs.marginNanos(timeout);
         this.lastProofSent = ticker.nanos();
         this.provenUntil = lastProofSent;
     }

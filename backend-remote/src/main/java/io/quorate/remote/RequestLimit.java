@@ -4,6 +4,7 @@ import com.google.common.io.ByteStreams;
 import com.google.common.io.CountingOutputStream;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.Ticker;
+import io.quorate.spi.kit.SessionEventLoop;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

@@ -1,6 +1,7 @@
 package io.quorate.remote;
 
 import io.quorate.internal.EscapingLogger;
+import io.quorate.spi.kit.SessionEventLoop;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;

@@ -10,6 +10,8 @@ import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.Capabilities;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
+import io.quorate.spi.kit.OperationFuture;
+import io.quorate.spi.kit.SessionEventLoop;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

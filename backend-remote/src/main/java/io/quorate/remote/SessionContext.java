@@ -2,6 +2,7 @@ package io.quorate.remote;
 
 import io.quorate.SessionId;
 import io.quorate.spi.Ticker;
+import io.quorate.spi.kit.SessionEventLoop;
 import java.util.List;
 import org.apache.zookeeper.data.ACL;
 

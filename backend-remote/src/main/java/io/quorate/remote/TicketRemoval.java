@@ -2,6 +2,7 @@ package io.quorate.remote;
 
 import io.quorate.QuorateException;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.spi.kit.OperationFuture;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,13 +1,10 @@
 package io.quorate.remote;
 
-import static io.quorate.internal.Printable.printable;
-
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.CommitResult;
 import io.quorate.Entry;
 import io.quorate.Guard;
-import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.Op;
 import io.quorate.QuorateException;
@@ -30,11 +27,12 @@ import io.quorate.spi.Ticket;
 import io.quorate.spi.TicketName;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchListener;
+import io.quorate.spi.kit.SessionArguments;
+import io.quorate.spi.kit.SessionLifecycle;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -62,10 +60,9 @@ final class ZooKeeperSession implements Session {
     private final Duration closeTimeout;
     private final LostSessionCheck lostCheck;
     private final Runnable whenEnded;
-    private final List<Registration> stateListeners = new CopyOnWriteArrayList<>();
+    private final SessionArguments arguments;
+    private final SessionLifecycle lifecycle;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
-    private volatile SessionState state = SessionState.CONNECTED;
-    private volatile boolean closing;
     private volatile @Nullable Thread closer;
 
     /** Whether the session closes as soon as no operation is in flight. Confined to the event loop. */
@@ -92,16 +89,8 @@ final class ZooKeeperSession implements Session {
                 context.renewal()::revision,
                 this::lost);
         this.whenEnded = whenEnded;
-    }
-
-    /** One registration of a listener, which may be registered several times. */
-    private static final class Registration {
-
-        private final Consumer<SessionState> listener;
-
-        Registration(Consumer<SessionState> listener) {
-            this.listener = listener;
-        }
+        this.arguments = new SessionArguments(context.id(), options, capabilities);
+        this.lifecycle = new SessionLifecycle(context.id());
     }
 
     @Override
@@ -121,7 +110,7 @@ final class ZooKeeperSession implements Session {
 
     @Override
     public SessionState state() {
-        return state;
+        return lifecycle.state();
     }
 
     @Override
@@ -141,35 +130,30 @@ final class ZooKeeperSession implements Session {
 
     @Override
     public Subscription onState(Consumer<SessionState> listener) {
-        Registration registration = new Registration(listener);
-        stateListeners.add(registration);
-        return () -> stateListeners.remove(registration);
+        return lifecycle.onState(listener);
     }
 
     @Override
     public CompletableFuture<Optional<Entry>> get(Key key, Read mode) {
-        refuseRoot(key, "read");
-        context.paths().refuseTooLong(key);
+        arguments.checkGet(key);
         return submit(() -> new GetOperation(context, key, mode), GetOperation::future);
     }
 
     @Override
     public CompletableFuture<Listing> list(Key parent, Listing.Content content, Read mode) {
-        context.paths().refuseTooLong(parent);
+        arguments.checkKey(parent);
         return submit(() -> new ListOperation(context, parent, content, mode), ListOperation::future);
     }
 
     @Override
     public CompletableFuture<Snapshot> snapshot(Key prefix) {
-        context.paths().refuseTooLong(prefix);
+        arguments.checkKey(prefix);
         return submit(() -> new SnapshotOperation(context, prefix), SnapshotOperation::future);
     }
 
     @Override
     public CompletableFuture<CommitResult> commit(Commit commit) {
-        capabilities.check(commit);
-        commit.guards().forEach(guard -> context.paths().refuseTooLong(guard.key()));
-        commit.ops().forEach(op -> context.paths().refuseTooLong(op.key()));
+        arguments.checkCommit(commit);
         refuseTooLarge(commit);
         return submit(() -> new CommitOperation(context, commit), CommitOperation::future);
     }
@@ -178,37 +162,21 @@ final class ZooKeeperSession implements Session {
     public CompletableFuture<List<Ticket>> enqueueAll(
             List<Key> queues, String label, @Nullable Bytes value, boolean listsAhead) {
         List<Key> all = List.copyOf(queues);
-        capabilities.check(all);
-        all.forEach(queue -> checkTicket(queue, label, value));
+        arguments.checkEnqueue(all, label, value);
         return submit(() -> new EnqueueOperation(context, all, label, value, listsAhead), EnqueueOperation::future);
-    }
-
-    private void checkTicket(Key queue, String label, @Nullable Bytes value) {
-        refuseRoot(queue, "used as a queue");
-        TicketName.refuseReserved(queue);
-        TicketName.checkLabel(label);
-        capabilities.check(queue, value);
-        // Refuses a queue if the keys of its tickets would be too long.
-        context.paths().refuseTooLong(queue.child(label + "-" + "0".repeat(32) + "-" + "0".repeat(11)));
     }
 
     @Override
     public CompletableFuture<Void> dequeue(Ticket ticket) {
-        if (!ticket.owner().equals(id())) {
-            throw new IllegalArgumentException(printable(
-                    "the ticket " + ticket.key() + " belongs to session " + ticket.owner() + ", not to " + id()));
-        }
+        arguments.checkDequeue(ticket);
         return submit(() -> new TicketRemoval(context, context.paths().path(ticket.key())), TicketRemoval::future);
     }
 
     @Override
     public Watch watch(Key key, Watch.Scope scope, WatchListener listener) {
-        if (scope != Watch.Scope.SUBTREE) {
-            refuseRoot(key, "watched with this scope");
-        }
-        context.paths().refuseTooLong(key);
+        arguments.checkWatch(key, scope);
         ServedWatch watch = served(key, scope, listener);
-        QuorateException refusal = refusal();
+        QuorateException refusal = lifecycle.refusal();
         if (refusal != null) {
             throw refusal;
         }
@@ -228,7 +196,7 @@ final class ZooKeeperSession implements Session {
 
     private <O extends PendingOperation, T> CompletableFuture<T> submit(
             Supplier<O> operation, java.util.function.Function<O, CompletableFuture<T>> future) {
-        QuorateException refusal = refusal();
+        QuorateException refusal = lifecycle.refusal();
         if (refusal != null) {
             return CompletableFuture.failedFuture(refusal);
         }
@@ -237,24 +205,11 @@ final class ZooKeeperSession implements Session {
             context.eventLoop().execute(() -> context.dispatcher().submit(made));
         } catch (RejectedExecutionException ended) {
             return CompletableFuture.failedFuture(
-                    state == SessionState.EXPIRED
+                    state() == SessionState.EXPIRED
                             ? new SessionExpiredException(id())
                             : new SessionClosedException(id()));
         }
         return future.apply(made);
-    }
-
-    private @Nullable QuorateException refusal() {
-        if (state == SessionState.EXPIRED) {
-            return new SessionExpiredException(id());
-        }
-        return closing || state == SessionState.CLOSED ? new SessionClosedException(id()) : null;
-    }
-
-    private static void refuseRoot(Key key, String what) {
-        if (key.isRoot()) {
-            throw new InvalidKeyException("/", "the root cannot be " + what, 0);
-        }
     }
 
     private void refuseTooLarge(Commit commit) {
@@ -279,13 +234,13 @@ final class ZooKeeperSession implements Session {
 
     /** Handles the loss of the connection. Called on the event loop. */
     void suspended() {
-        if (state != SessionState.CONNECTED || closer != null) {
+        if (state() != SessionState.CONNECTED || closer != null) {
             return;
         }
         context.dispatcher().disconnected();
         context.slots().disconnected();
         context.renewal().disconnected();
-        publish(SessionState.SUSPENDED);
+        lifecycle.publish(SessionState.SUSPENDED);
         if (draining) {
             finishClose();
         } else {
@@ -295,7 +250,7 @@ final class ZooKeeperSession implements Session {
 
     /** Handles a new connection of the same session. Called on the event loop. */
     void reconnected() {
-        if (state != SessionState.SUSPENDED || closing) {
+        if (state() != SessionState.SUSPENDED || lifecycle.isClosing()) {
             return;
         }
         lostCheck.stop();
@@ -303,13 +258,13 @@ final class ZooKeeperSession implements Session {
         context.renewal().reconnected();
         context.watches().reconnected();
         context.stripes().forgetAll();
-        publish(SessionState.CONNECTED);
+        lifecycle.publish(SessionState.CONNECTED);
         context.dispatcher().resendAll();
     }
 
     /** Handles the expiry of the session. Called on the event loop. */
     void expired() {
-        if (!state.isTerminal() && !closing) {
+        if (!state().isTerminal() && !lifecycle.isClosing()) {
             end(SessionState.EXPIRED, new SessionExpiredException(id()));
             closeConnection(() -> {});
         }
@@ -323,32 +278,14 @@ final class ZooKeeperSession implements Session {
     private void end(SessionState terminal, QuorateException cause) {
         lostCheck.stop();
         context.renewal().stop();
-        boolean isKnown = state == terminal;
         // Published first, so that listeners and callers that notice the end see this state.
-        state = terminal;
-        context.watches().end();
-        context.dispatcher().end(cause);
-        if (!isKnown) {
-            notifyListeners(terminal);
-        }
+        lifecycle.publish(terminal, () -> {
+            context.watches().end();
+            context.dispatcher().end(cause);
+        });
         whenEnded.run();
         context.eventLoop().execute(() -> ended.complete(null));
         context.eventLoop().terminate();
-    }
-
-    private void publish(SessionState next) {
-        state = next;
-        notifyListeners(next);
-    }
-
-    private void notifyListeners(SessionState next) {
-        for (Registration registration : stateListeners) {
-            try {
-                registration.listener.accept(next);
-            } catch (Throwable e) {
-                log.error("A state listener of session {} threw", id(), e);
-            }
-        }
     }
 
     @Override
@@ -359,17 +296,17 @@ final class ZooKeeperSession implements Session {
 
     /** Closes without waiting. */
     void startClosing() {
-        closing = true;
+        lifecycle.beginClosing();
         context.eventLoop().post(this::beginClose);
     }
 
     private void beginClose() {
-        if (state.isTerminal() || draining) {
+        if (state().isTerminal() || draining) {
             return;
         }
         draining = true;
         context.dispatcher().whenIdle(this::finishClose);
-        if (state == SessionState.SUSPENDED || context.dispatcher().isIdle()) {
+        if (state() == SessionState.SUSPENDED || context.dispatcher().isIdle()) {
             finishClose();
         } else {
             // Operations in flight may complete first, but the servers must be notified in time.
@@ -378,11 +315,11 @@ final class ZooKeeperSession implements Session {
     }
 
     private void finishClose() {
-        if (state.isTerminal() || closer != null) {
+        if (state().isTerminal() || closer != null) {
             return;
         }
         // Published before the servers are notified: they pass the session's locks to others before they answer.
-        publish(SessionState.CLOSED);
+        lifecycle.publish(SessionState.CLOSED);
         closeConnection(
                 () -> context.eventLoop().post(() -> end(SessionState.CLOSED, new SessionClosedException(id()))));
     }

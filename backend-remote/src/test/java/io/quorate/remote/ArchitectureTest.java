@@ -17,7 +17,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
             "org.slf4j",
             "org.jspecify.annotations");
     private static final Set<String> THREAD_OWNERS =
-            Set.of("io.quorate.remote.Connection", "io.quorate.remote.SessionEventLoop", "io.quorate.remote.Servers");
+            Set.of("io.quorate.remote.Connection", "io.quorate.remote.Servers");
     private static final Set<String> RANDOM_SOURCES = Set.of("io.quorate.remote.Tickets");
 
     @Override

@@ -12,8 +12,8 @@ import java.util.Optional;
  * The changes that bring a watch's view from one true state to a later one.
  *
  * @param revision a revision at which the view, with this batch applied, is exactly the truth. It rises from batch to
- *     batch; only an empty batch after a gap may repeat it. A prefix under which nothing has ever existed is reported
- *     with revision 0.
+ *     batch; only an empty batch after a gap may repeat it. A prefix under which nothing has ever existed may be
+ *     reported with revision 0, if the backend knows no later one.
  * @param initial whether this is the first batch, which carries the whole state; it comes even if that is empty
  * @param gap whether notifications were missed before this batch (a reconnection, a compaction, an overflow). It makes
  *     up for them: this is information, not a call for action.

@@ -14,7 +14,10 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
             "org.apache.zookeeper.server.embedded",
             "com.sun.net.httpserver");
     // Its pause is what a reader would write; no test decides its time.
-    private static final Set<String> CLOCK_READERS = Set.of("io.quorate.samples.leader.LeaderOnlyJob");
+    private static final Set<String> CLOCK_READERS = Set.of(
+            "io.quorate.samples.leader.LeaderOnlyJob",
+            // Stamps entries for display.
+            "io.quorate.samples.backend.MemoryTree");
     private static final Set<String> THREAD_OWNERS = Set.of(
             "io.quorate.samples.quorum.Failover",
             "io.quorate.samples.lock.HangingTask",

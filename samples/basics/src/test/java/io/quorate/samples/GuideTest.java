@@ -107,6 +107,7 @@ final class GuideTest {
                 "samples/first-lock/src/main/java",
                 "samples/basics/src/main/java",
                 "samples/basics/src/test/java/io/quorate/samples/custom",
+                "samples/basics/src/test/java/io/quorate/samples/backend",
                 "integrations",
                 "samples/shop/src/main/java",
                 "backend-remote/src/test/java/io/quorate/remote/port")) {

@@ -30,12 +30,13 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
             "io.quorate.config.ConfigWatcher",
             // The default of the clock that due times are compared with.
             "io.quorate.job.ScheduledJob");
-    private static final Set<String> THREAD_OWNERS = Set.of("io.quorate.client.CallbackThreads");
+    private static final Set<String> THREAD_OWNERS =
+            Set.of("io.quorate.client.CallbackThreads", "io.quorate.spi.kit.SessionEventLoop");
 
     /** The code that all recipes share. Every other package is a recipe, so a new one needs no change here. */
     private static final DescribedPredicate<JavaClass> SHARED = resideInAnyPackage(
             "io.quorate",
-            "io.quorate.spi",
+            "io.quorate.spi..",
             "io.quorate.recipe",
             "io.quorate.lease",
             "io.quorate.client",

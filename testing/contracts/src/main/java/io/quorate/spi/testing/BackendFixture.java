@@ -160,14 +160,18 @@ public interface BackendFixture extends AutoCloseable {
         }
     }
 
-    /** Breaks the session's connection, so that both sides notice, and prevents a new one until {@link #restore}. */
+    /**
+     * Breaks the session's connection, so that both sides notice, and prevents a new one until {@link #restore}. All
+     * other sessions must continue, also those of the same backend.
+     */
     default void cut(Session session) {
         throw lacks(FaultKind.CUT);
     }
 
     /**
      * Stops every byte between the session and the service, in both directions, without closing a connection, until
-     * {@link #restore}. Messages in flight may be lost or arrive late.
+     * {@link #restore}. Messages in flight may be lost or arrive late. All other sessions must continue, also those of
+     * the same backend.
      */
     default void hang(Session session) {
         throw lacks(FaultKind.HANG);

@@ -61,9 +61,16 @@ interface WatchContract extends ContractWorld {
     @Guarantee(4)
     default void firstBatchComesEvenIfNothingHasEverExisted() {
         Session session = open();
+        List<RecordedView> views = new ArrayList<>();
         for (Watch.Scope scope : Watch.Scope.values()) {
-            RecordedView view = begunWatching(session, A, scope);
-            assertThat(view.batches()).containsExactly(new WatchBatch(0, true, false, List.of()));
+            views.add(begunWatching(session, A, scope));
+        }
+        long created = create(session, B, "b").revision();
+
+        // Each revision before the first write is true, and so is 0.
+        for (RecordedView view : views) {
+            assertThat(view.revision()).isBetween(0L, created - 1);
+            assertThat(view.batches()).containsExactly(new WatchBatch(view.revision(), true, false, List.of()));
         }
     }
 

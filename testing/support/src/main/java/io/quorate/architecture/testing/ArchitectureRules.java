@@ -102,7 +102,7 @@ public final class ArchitectureRules {
      */
     public static ArchRule backendsKnowNoRecipe(String ownPackages) {
         DescribedPredicate<JavaClass> forBackends = resideInAnyPackage(
-                        ownPackages, "io.quorate", "io.quorate.spi", "io.quorate.internal")
+                        ownPackages, "io.quorate", "io.quorate.spi..", "io.quorate.internal")
                 .and(not(isEntryPoint()));
         return noClasses()
                 .that()

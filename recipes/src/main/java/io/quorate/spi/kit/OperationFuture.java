@@ -1,12 +1,16 @@
-package io.quorate.remote;
+package io.quorate.spi.kit;
 
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The future of an operation. It notifies the operation when the caller completes it, by cancelling or by a timeout.
+ *
+ * <p>The backend completes it with {@link #settle} or {@link #fail}, on the event loop.
+ *
+ * @param <T> the result of the operation
  */
-final class OperationFuture<T extends @Nullable Object> extends CompletableFuture<T> {
+public final class OperationFuture<T extends @Nullable Object> extends CompletableFuture<T> {
 
     private final SessionEventLoop eventLoop;
     private final Runnable whenAbandoned;
@@ -16,18 +20,18 @@ final class OperationFuture<T extends @Nullable Object> extends CompletableFutur
      *
      * @param whenAbandoned runs on the event loop after the caller has completed the future
      */
-    OperationFuture(SessionEventLoop eventLoop, Runnable whenAbandoned) {
+    public OperationFuture(SessionEventLoop eventLoop, Runnable whenAbandoned) {
         this.eventLoop = eventLoop;
         this.whenAbandoned = whenAbandoned;
     }
 
     /** Completes the future with the result of the operation. Returns false if the caller has completed it before. */
-    boolean settle(@Nullable T value) {
+    public boolean settle(@Nullable T value) {
         return super.complete(value);
     }
 
     /** Completes the future with the failure of the operation. */
-    void fail(Throwable cause) {
+    public void fail(Throwable cause) {
         super.completeExceptionally(cause);
     }
 

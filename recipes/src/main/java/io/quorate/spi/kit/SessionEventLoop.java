@@ -1,10 +1,11 @@
-package io.quorate.remote;
+package io.quorate.spi.kit;
 
 import io.quorate.Subscription;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.EventLoop;
 import io.quorate.spi.Ticker;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
@@ -15,8 +16,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** The event loop of one session: the single thread on which its operations, callbacks and timers run. */
-final class SessionEventLoop implements EventLoop {
+/**
+ * The event loop of one session: the single thread on which its operations, callbacks and timers run.
+ *
+ * <p>The thread is a daemon. It starts with the first task, and ends after {@link #terminate()}. Thread-safe.
+ */
+public final class SessionEventLoop implements EventLoop {
 
     private static final Logger log = EscapingLogger.of(SessionEventLoop.class);
 
@@ -28,8 +33,9 @@ final class SessionEventLoop implements EventLoop {
     private final Set<Timer> timers = ConcurrentHashMap.newKeySet();
     private volatile @Nullable Thread thread;
 
-    SessionEventLoop(Ticker ticker) {
-        this.ticker = ticker;
+    /** Creates an event loop that measures delays with a ticker. It starts no thread yet. */
+    public SessionEventLoop(Ticker ticker) {
+        this.ticker = Objects.requireNonNull(ticker, "ticker");
         executor = new ScheduledThreadPoolExecutor(1, this::newThread);
         executor.setRemoveOnCancelPolicy(true);
     }
@@ -42,7 +48,7 @@ final class SessionEventLoop implements EventLoop {
     }
 
     /** Names the thread after its session, once the session is known. */
-    void rename(String name) {
+    public void rename(String name) {
         Thread current = thread;
         if (current != null) {
             current.setName(name);
@@ -55,7 +61,7 @@ final class SessionEventLoop implements EventLoop {
     }
 
     /** Runs a task on the event loop. Drops it if the event loop has ended, because it no longer concerns anything. */
-    void post(Runnable task) {
+    public void post(Runnable task) {
         try {
             execute(task);
         } catch (RejectedExecutionException ended) {
@@ -75,18 +81,23 @@ final class SessionEventLoop implements EventLoop {
     }
 
     @Override
+    public Ticker ticker() {
+        return ticker;
+    }
+
+    @Override
     public boolean inEventLoop() {
         return Thread.currentThread() == thread;
     }
 
     /** Cancels all timers and refuses further tasks. Tasks that were submitted before still run. */
-    void terminate() {
+    public void terminate() {
         executor.shutdown();
         timers.forEach(Timer::close);
     }
 
-    /** Waits until the thread has ended, unless the caller is on it. */
-    void join(Duration timeout) throws InterruptedException {
+    /** Waits until the thread has ended or the timeout has passed. A call on the event loop does not wait. */
+    public void join(Duration timeout) throws InterruptedException {
         Thread current = thread;
         if (current != null && !inEventLoop()) {
             current.join(Math.max(1, TimeUnit.MILLISECONDS.convert(timeout)));

@@ -1,0 +1,171 @@
+package io.quorate.spi.kit;
+
+import io.quorate.BackendUnavailableException;
+import io.quorate.Entry;
+import io.quorate.OutcomeUnknownException;
+import io.quorate.QuorateException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
+import java.util.stream.Collectors;
+
+/**
+ * The operations and watches of a session: forms exchanges from them, and delivers the replies. Confined to the event
+ * loop.
+ */
+final class Backlog {
+
+    private static final int MAX_WAITING = 10_000;
+    private static final int MAX_PER_EXCHANGE = 50;
+
+    /** An operation, or the first load of a watch. */
+    sealed interface Request {}
+
+    /** A write, and the receiver of its result. */
+    record Writing(Exchange.Write write, OperationFuture<?> future, Consumer<Exchange.Result> receiver)
+            implements Request {}
+
+    /** A read, and the receiver of the entries and their revision. */
+    record Reading(KeyRange range, OperationFuture<?> future, ObjLongConsumer<List<Entry>> receiver)
+            implements Request {}
+
+    /** A new watch. */
+    record Loading(ExchangeWatch watch) implements Request {}
+
+    private final Deque<Request> waiting = new ArrayDeque<>();
+    private final List<Request> sent = new ArrayList<>();
+    private final List<ExchangeWatch> watches = new ArrayList<>();
+    private Set<KeyRange> watchedInStore = Set.of();
+    private long number;
+    private long seenRevision;
+
+    /** Adds a request, or fails it if too many are waiting. Watches and removals of tickets are always accepted. */
+    void add(Request request) {
+        boolean isExempt = request instanceof Loading || isDequeue(request);
+        if (waiting.size() >= MAX_WAITING && !isExempt && !waiting.removeIf(Backlog::isAbandoned)) {
+            fail(
+                    request,
+                    new BackendUnavailableException(
+                            BackendUnavailableException.Reason.OVERLOADED,
+                            MAX_WAITING + " operations of this session are waiting; send fewer at a time",
+                            null));
+        } else {
+            waiting.add(request);
+        }
+    }
+
+    boolean hasWaiting() {
+        return !waiting.isEmpty();
+    }
+
+    /** Returns whether all requests have their results. */
+    boolean isEmpty() {
+        return waiting.isEmpty() && sent.isEmpty();
+    }
+
+    /** Forms the next exchange. The previous one must have its reply. */
+    Exchange next() {
+        List<Exchange.Write> writes = new ArrayList<>();
+        List<KeyRange> reads = new ArrayList<>();
+        // The store reads after all writes, so a write that was issued after a read waits for the next exchange.
+        while (!waiting.isEmpty()
+                && sent.size() < MAX_PER_EXCHANGE
+                && (reads.isEmpty() || !(waiting.peek() instanceof Writing))) {
+            Request request = waiting.remove();
+            if (isAbandoned(request)) {
+                continue;
+            }
+            sent.add(request);
+            if (request instanceof Writing writing) {
+                writes.add(writing.write());
+            } else if (request instanceof Reading reading) {
+                reads.add(reading.range());
+            } else if (request instanceof Loading loading) {
+                watches.add(loading.watch());
+                reads.add(loading.watch().range());
+            }
+        }
+        watches.removeIf(ExchangeWatch::isClosed);
+        Set<KeyRange> before = watchedInStore;
+        watchedInStore = watches.stream().map(ExchangeWatch::range).collect(Collectors.toSet());
+        return new Exchange(
+                ++number,
+                seenRevision,
+                without(watchedInStore, before),
+                without(before, watchedInStore),
+                writes,
+                reads);
+    }
+
+    private static Set<KeyRange> without(Set<KeyRange> all, Set<KeyRange> others) {
+        return all.stream().filter(range -> !others.contains(range)).collect(Collectors.toSet());
+    }
+
+    /** Delivers the batches of a reply and then its results, so that no result overtakes a watch. */
+    void deliver(Exchange.Reply reply, boolean gap) {
+        seenRevision = reply.revision();
+        watches.forEach(watch -> watch.update(reply, gap));
+        List<Runnable> results = new ArrayList<>();
+        Iterator<Exchange.Result> written = reply.results().iterator();
+        Iterator<List<Entry>> read = reply.reads().iterator();
+        for (Request request : sent) {
+            if (request instanceof Writing writing) {
+                Exchange.Result result = written.next();
+                results.add(() -> writing.receiver().accept(result));
+            } else if (request instanceof Reading reading) {
+                List<Entry> entries = read.next();
+                results.add(() -> reading.receiver().accept(entries, reply.revision()));
+            } else if (request instanceof Loading loading) {
+                loading.watch().load(reply.revision(), read.next());
+            }
+        }
+        sent.clear();
+        results.forEach(Runnable::run);
+    }
+
+    /** Ends all watches and fails all requests. The outcome of a commit that was sent is unknown. */
+    void end(QuorateException cause) {
+        watches.forEach(watch -> watch.end(cause));
+        for (Request request : sent) {
+            boolean isCommit = request instanceof Writing writing && writing.write() instanceof Exchange.Write.Apply;
+            fail(
+                    request,
+                    isCommit
+                            ? new OutcomeUnknownException(
+                                    "the session ended before the reply to a commit; read before you repeat it", cause)
+                            : cause);
+        }
+        waiting.forEach(request -> fail(request, cause));
+        watches.clear();
+        sent.clear();
+        waiting.clear();
+    }
+
+    static void fail(Request request, QuorateException cause) {
+        if (request instanceof Writing writing) {
+            writing.future().fail(cause);
+        } else if (request instanceof Reading reading) {
+            reading.future().fail(cause);
+        } else if (request instanceof Loading loading) {
+            loading.watch().end(cause);
+        }
+    }
+
+    private static boolean isAbandoned(Request request) {
+        if (request instanceof Writing writing) {
+            return writing.future().isDone() && !isDequeue(request);
+        }
+        return request instanceof Reading reading
+                ? reading.future().isDone()
+                : ((Loading) request).watch().isClosed();
+    }
+
+    private static boolean isDequeue(Request request) {
+        return request instanceof Writing writing && writing.write() instanceof Exchange.Write.Dequeue;
+    }
+}

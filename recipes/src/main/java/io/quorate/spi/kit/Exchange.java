@@ -1,0 +1,112 @@
+package io.quorate.spi.kit;
+
+import io.quorate.Bytes;
+import io.quorate.Commit;
+import io.quorate.CommitFailedException;
+import io.quorate.Entry;
+import io.quorate.Key;
+import io.quorate.internal.Printable;
+import io.quorate.spi.Session;
+import io.quorate.spi.TicketName;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One round trip between a session and its store. All keys are absolute: they include the session's namespace.
+ *
+ * <p>The store renews the session, changes its watches, applies the writes in order, and then serves the reads. Each
+ * write is atomic, and has a revision of its own. After a lost reply the same exchange arrives again. The store must
+ * then return the results of the first time instead of applying the writes again.
+ *
+ * @param number rises by one with each exchange of the session, from 1. The store must not apply the writes of a number
+ *     that is not larger than the last one
+ * @param seenRevision the revision of the last reply that the session has received, or 0
+ * @param watched the ranges whose changes the session needs from now on
+ * @param unwatched the ranges whose changes it no longer needs
+ * @param writes at most 50
+ * @param reads at most 50
+ */
+public record Exchange(
+        long number,
+        long seenRevision,
+        Set<KeyRange> watched,
+        Set<KeyRange> unwatched,
+        List<Write> writes,
+        List<KeyRange> reads) {
+
+    /** Copies the collections. */
+    public Exchange {
+        watched = Set.copyOf(watched);
+        unwatched = Set.copyOf(unwatched);
+        writes = List.copyOf(writes);
+        reads = List.copyOf(reads);
+    }
+
+    /** A change of the store. */
+    public sealed interface Write {
+
+        /** Applies a commit as {@link Session#commit} describes. The result is {@link Result.Applied}, or a refusal. */
+        record Apply(Commit commit) implements Write {}
+
+        /**
+         * Takes a ticket in each queue as {@link Session#enqueueAll} describes. The store chooses the names. The result
+         * is {@link Result.Enqueued}, or a refusal.
+         */
+        record Enqueue(
+                List<Key> queues, String label, @Nullable Bytes value, boolean listsAhead) implements Write {
+            @Override
+            public String toString() {
+                return Printable.describe(this);
+            }
+        }
+
+        /** Removes a ticket if it exists. The result is always {@link Result.Applied}. */
+        record Dequeue(Key ticket) implements Write {
+            @Override
+            public String toString() {
+                return Printable.describe(this);
+            }
+        }
+    }
+
+    /** The result of a write. */
+    public sealed interface Result {
+
+        /** The write happened at a revision. */
+        record Applied(long revision) implements Result {}
+
+        /**
+         * The tickets were created at a revision.
+         *
+         * @param queues for each queue, the tickets ahead if the write asked for them, and then the new ticket
+         */
+        record Enqueued(long revision, List<List<TicketName>> queues) implements Result {}
+
+        /**
+         * Nothing happened.
+         *
+         * @param index the position of the guard, operation or queue that was in the way
+         */
+        record Refused(CommitFailedException.Reason reason, int index) implements Result {}
+    }
+
+    /**
+     * The reply to an exchange. Everything that it shows must be durable.
+     *
+     * @param revision the newest revision of the store, at which all reads and changes are true
+     * @param results the result of each write
+     * @param reads the entries of each read, in any order
+     * @param changes the present entry, if any, of each key that has changed in a watched range after
+     *     {@link Exchange#seenRevision()}. Further keys do no harm
+     */
+    public record Reply(
+            long revision, List<Result> results, List<List<Entry>> reads, Map<Key, Optional<Entry>> changes) {
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
+}

@@ -1,0 +1,402 @@
+package io.quorate.spi.kit;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.Bytes;
+import io.quorate.Commit;
+import io.quorate.CommitResult;
+import io.quorate.Entry;
+import io.quorate.Key;
+import io.quorate.OutcomeUnknownException;
+import io.quorate.QuorateException;
+import io.quorate.SessionClosedException;
+import io.quorate.SessionExpiredException;
+import io.quorate.SessionId;
+import io.quorate.Subscription;
+import io.quorate.internal.EscapingLogger;
+import io.quorate.spi.Capabilities;
+import io.quorate.spi.EventLoop;
+import io.quorate.spi.Listing;
+import io.quorate.spi.Read;
+import io.quorate.spi.Session;
+import io.quorate.spi.SessionOptions;
+import io.quorate.spi.SessionState;
+import io.quorate.spi.Snapshot;
+import io.quorate.spi.Ticker;
+import io.quorate.spi.Ticket;
+import io.quorate.spi.Watch;
+import io.quorate.spi.WatchListener;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * A session of an {@link ExchangeBackend}. It sends one exchange at a time, and repeats it until there is a reply.
+ *
+ * <p>The event loop owns all state except the volatile fields. Only the I/O thread waits for the store.
+ */
+final class ExchangeSession implements Session {
+
+    private static final Logger log = EscapingLogger.of(ExchangeSession.class);
+
+    private static final Duration FIRST_RETRY_DELAY = Duration.ofMillis(20);
+
+    private final SessionId id;
+    private final SessionOptions options;
+    private final Capabilities capabilities;
+    private final Duration closeTimeout;
+    private final Duration renewalInterval;
+    private final StoreConnection connection;
+    private final SessionEventLoop eventLoop;
+    private final SessionEventLoop io;
+    private final SessionArguments arguments;
+    private final SessionLifecycle lifecycle;
+    private final Namespace namespace;
+    private final Backlog backlog = new Backlog();
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+    private volatile long provenUntilNanos;
+    private Subscription renewal = () -> {};
+    private boolean isExchanging;
+
+    /** Whether news or a renewal needs an exchange, even if no operation waits. */
+    private boolean isExchangeDue;
+
+    private boolean isDraining;
+    private boolean hasEnded;
+
+    ExchangeSession(
+            SessionOptions options,
+            Capabilities capabilities,
+            Duration closeTimeout,
+            StoreConnection connection,
+            SessionEventLoop eventLoop,
+            SessionEventLoop io) {
+        this.id = connection.id();
+        this.options = options;
+        this.capabilities = capabilities;
+        this.closeTimeout = closeTimeout;
+        this.renewalInterval = options.timeout().dividedBy(6);
+        this.connection = connection;
+        this.eventLoop = eventLoop;
+        this.io = io;
+        this.arguments = new SessionArguments(id, options, capabilities);
+        this.lifecycle = new SessionLifecycle(id);
+        this.namespace = new Namespace(options.namespace());
+    }
+
+    /** Begins to renew the session. Returns a future of its end. */
+    CompletableFuture<Void> start(long openingSentNanos) {
+        renewed(openingSentNanos);
+        return ended;
+    }
+
+    @Override
+    public SessionId id() {
+        return id;
+    }
+
+    @Override
+    public SessionOptions options() {
+        return options;
+    }
+
+    @Override
+    public Capabilities capabilities() {
+        return capabilities;
+    }
+
+    @Override
+    public SessionState state() {
+        return lifecycle.state();
+    }
+
+    @Override
+    public long provenUntilNanos() {
+        return provenUntilNanos;
+    }
+
+    @Override
+    public Ticker ticker() {
+        return eventLoop.ticker();
+    }
+
+    @Override
+    public EventLoop eventLoop() {
+        return eventLoop;
+    }
+
+    @Override
+    public Subscription onState(Consumer<SessionState> listener) {
+        return lifecycle.onState(listener);
+    }
+
+    // ---- operations
+
+    @Override
+    public CompletableFuture<Optional<Entry>> get(Key key, Read mode) {
+        arguments.checkGet(key);
+        return read(key, KeyRange.Depth.ENTRY, all -> all.entry(key));
+    }
+
+    @Override
+    public CompletableFuture<Listing> list(Key parent, Listing.Content content, Read mode) {
+        arguments.checkKey(parent);
+        return read(parent, KeyRange.Depth.CHILDREN, all -> Replies.ofList(parent, content, all.entries()));
+    }
+
+    @Override
+    public CompletableFuture<Snapshot> snapshot(Key prefix) {
+        arguments.checkKey(prefix);
+        return read(prefix, KeyRange.Depth.SUBTREE, all -> all);
+    }
+
+    private <T> CompletableFuture<T> read(Key key, KeyRange.Depth depth, Function<Snapshot, T> toResult) {
+        OperationFuture<T> future = newFuture();
+        KeyRange range = new KeyRange(namespace.absolute(key), depth);
+        return submit(
+                future,
+                new Backlog.Reading(
+                        range,
+                        future,
+                        (entries, revision) -> settle(
+                                future,
+                                () -> toResult.apply(new Snapshot(key, revision, namespace.relative(entries))))));
+    }
+
+    @Override
+    public CompletableFuture<CommitResult> commit(Commit commit) {
+        arguments.checkCommit(commit);
+        OperationFuture<CommitResult> future = newFuture();
+        Exchange.Write write = new Exchange.Write.Apply(namespace.absolute(commit));
+        return submit(
+                future,
+                new Backlog.Writing(write, future, result -> settle(future, () -> Replies.ofCommit(commit, result))));
+    }
+
+    @Override
+    public CompletableFuture<List<Ticket>> enqueueAll(
+            List<Key> queues, String label, @Nullable Bytes value, boolean listsAhead) {
+        List<Key> all = List.copyOf(queues);
+        arguments.checkEnqueue(all, label, value);
+        OperationFuture<List<Ticket>> future = newFuture();
+        Exchange.Write write =
+                new Exchange.Write.Enqueue(all.stream().map(namespace::absolute).toList(), label, value, listsAhead);
+        return submit(future, new Backlog.Writing(write, future, result -> {
+            Supplier<List<Ticket>> tickets = () -> Replies.ofEnqueue(all, id, result);
+            if (!settle(future, tickets) && result instanceof Exchange.Result.Enqueued) {
+                // The caller has cancelled.
+                tickets.get().forEach(this::dequeue);
+            }
+        }));
+    }
+
+    @Override
+    public CompletableFuture<Void> dequeue(Ticket ticket) {
+        arguments.checkDequeue(ticket);
+        OperationFuture<Void> future = newFuture();
+        Exchange.Write write = new Exchange.Write.Dequeue(namespace.absolute(ticket.key()));
+        return submit(future, new Backlog.Writing(write, future, result -> future.settle(null)));
+    }
+
+    @Override
+    public Watch watch(Key key, Watch.Scope scope, WatchListener listener) {
+        arguments.checkWatch(key, scope);
+        ExchangeWatch watch = new ExchangeWatch(key, scope, listener, namespace);
+        post(new Backlog.Loading(watch));
+        return watch;
+    }
+
+    /** Returns a future whose cancellation needs no action: the backlog skips the requests of completed futures. */
+    private <T> OperationFuture<T> newFuture() {
+        return new OperationFuture<>(eventLoop, () -> {});
+    }
+
+    /** Completes a future with a result or with its exception. Returns whether the caller has received a result. */
+    private static <T> boolean settle(OperationFuture<T> future, Supplier<T> result) {
+        try {
+            return future.settle(result.get());
+        } catch (QuorateException e) {
+            future.fail(e);
+        } catch (RuntimeException e) {
+            future.fail(new OutcomeUnknownException("the store's reply does not fit the operation: " + e, e));
+        }
+        return false;
+    }
+
+    private <T> CompletableFuture<T> submit(OperationFuture<T> future, Backlog.Request request) {
+        try {
+            post(request);
+        } catch (QuorateException refusal) {
+            future.fail(refusal);
+        }
+        return future;
+    }
+
+    private void post(Backlog.Request request) {
+        QuorateException refusal = lifecycle.refusal();
+        if (refusal != null) {
+            throw refusal;
+        }
+        try {
+            eventLoop.execute(() -> {
+                if (state().isTerminal()) {
+                    Backlog.fail(request, requireNonNull(lifecycle.refusal()));
+                } else {
+                    backlog.add(request);
+                    sendNext();
+                }
+            });
+        } catch (RejectedExecutionException hasJustEnded) {
+            throw requireNonNull(lifecycle.refusal());
+        }
+    }
+
+    // ---- exchanges
+
+    /** Asks the store for changes. Called on the event loop. */
+    void onNews() {
+        isExchangeDue = true;
+        sendNext();
+    }
+
+    private void sendNext() {
+        if (isDraining && (backlog.isEmpty() || state() == SessionState.SUSPENDED)) {
+            endInStore();
+        } else if (!isExchanging && !state().isTerminal() && (isExchangeDue || backlog.hasWaiting())) {
+            isExchanging = true;
+            isExchangeDue = false;
+            send(backlog.next(), FIRST_RETRY_DELAY);
+        }
+    }
+
+    private void send(Exchange exchange, Duration retryDelay) {
+        if (state().isTerminal()) {
+            return;
+        }
+        io.post(() -> {
+            long sentNanos = ticker().nanos();
+            try {
+                Exchange.Reply reply = connection.exchange(exchange);
+                if (reply.results().size() != exchange.writes().size()
+                        || reply.reads().size() != exchange.reads().size()) {
+                    throw new IllegalStateException("a reply must have one result for each write and each read");
+                }
+                eventLoop.post(() -> onReply(reply, sentNanos));
+            } catch (Throwable e) {
+                eventLoop.post(() -> onFailure(exchange, retryDelay, e));
+            }
+        });
+    }
+
+    private void onReply(Exchange.Reply reply, long sentNanos) {
+        if (state().isTerminal()) {
+            return;
+        }
+        boolean gap = state() == SessionState.SUSPENDED;
+        renewed(sentNanos);
+        lifecycle.publish(SessionState.CONNECTED);
+        backlog.deliver(reply, gap);
+        // After the operations that the listeners have just issued, so that these share one exchange.
+        eventLoop.post(() -> {
+            isExchanging = false;
+            sendNext();
+        });
+    }
+
+    private void renewed(long sentNanos) {
+        provenUntilNanos = sentNanos + Proofs.provenNanos(options.timeout());
+        renewal.close();
+        renewal = eventLoop.schedule(this::onNews, renewalInterval);
+    }
+
+    private void onFailure(Exchange exchange, Duration retryDelay, Throwable failure) {
+        if (state().isTerminal()) {
+            return;
+        }
+        if (failure instanceof SessionExpiredException expired) {
+            end(SessionState.EXPIRED, expired);
+            return;
+        }
+        if (state() == SessionState.CONNECTED) {
+            log.warn("Session {} lost its connection, and keeps trying: {}", id, failure.toString());
+            lifecycle.publish(SessionState.SUSPENDED);
+        }
+        Duration nextDelay = Collections.min(List.of(retryDelay.multipliedBy(2), renewalInterval));
+        eventLoop.schedule(() -> send(exchange, nextDelay), retryDelay);
+        sendNext();
+    }
+
+    // ---- the end
+
+    @Override
+    public CompletableFuture<Void> closeAsync() {
+        lifecycle.beginClosing();
+        eventLoop.post(() -> {
+            if (!isDraining && !state().isTerminal()) {
+                isDraining = true;
+                eventLoop.schedule(this::endInStore, closeTimeout.dividedBy(2));
+                sendNext();
+            }
+        });
+        return ended.copy();
+    }
+
+    private void endInStore() {
+        if (state().isTerminal()) {
+            return;
+        }
+        // Published first, because the store passes the session's locks to others before it answers.
+        lifecycle.publish(SessionState.CLOSED);
+        Runnable finish = () -> end(SessionState.CLOSED, new SessionClosedException(id));
+        eventLoop.schedule(finish, closeTimeout.dividedBy(2));
+        io.post(() -> {
+            try {
+                connection.endSession();
+            } catch (RuntimeException e) {
+                log.info("Session {} could not be closed, and will expire: {}", id, e.toString());
+            }
+            eventLoop.post(finish);
+        });
+    }
+
+    private void end(SessionState terminal, QuorateException cause) {
+        if (hasEnded) {
+            return;
+        }
+        hasEnded = true;
+        lifecycle.publish(terminal, () -> backlog.end(cause));
+        io.terminate();
+        eventLoop.execute(() -> ended.complete(null));
+        eventLoop.terminate();
+        connection.close();
+    }
+
+    @Override
+    public void close() {
+        CompletableFuture<Void> closed = closeAsync();
+        if (eventLoop.inEventLoop()) {
+            return;
+        }
+        try {
+            closed.get(closeTimeout.toMillis(), TimeUnit.MILLISECONDS);
+            eventLoop.join(closeTimeout);
+            io.join(closeTimeout);
+        } catch (TimeoutException | ExecutionException e) {
+            log.warn("Session {} could not be closed within {}; the store will expire it", id, closeTimeout);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

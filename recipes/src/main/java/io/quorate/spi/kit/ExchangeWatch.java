@@ -1,0 +1,136 @@
+package io.quorate.spi.kit;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.Entry;
+import io.quorate.Key;
+import io.quorate.QuorateException;
+import io.quorate.internal.EscapingLogger;
+import io.quorate.spi.QueueEntry;
+import io.quorate.spi.TicketName;
+import io.quorate.spi.Watch;
+import io.quorate.spi.WatchBatch;
+import io.quorate.spi.WatchListener;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+
+/**
+ * A watch that remembers what its listener knows, and delivers the differences. Confined to the event loop, except for
+ * {@link #close()}.
+ */
+final class ExchangeWatch implements Watch {
+
+    private static final Logger log = EscapingLogger.of(ExchangeWatch.class);
+
+    private final Key key;
+    private final Scope scope;
+    private final WatchListener listener;
+    private final Namespace namespace;
+    private final KeyRange range;
+
+    /** The revision of the last change of each entry that the listener knows. */
+    private final Map<Key, Long> known = new HashMap<>();
+
+    private boolean isLoaded;
+    private volatile boolean isClosed;
+
+    ExchangeWatch(Key key, Scope scope, WatchListener listener, Namespace namespace) {
+        this.key = key;
+        this.scope = scope;
+        this.listener = requireNonNull(listener, "listener");
+        this.namespace = namespace;
+        this.range = new KeyRange(
+                namespace.absolute(key),
+                switch (scope) {
+                    case ENTRY -> KeyRange.Depth.ENTRY;
+                    case QUEUE -> KeyRange.Depth.CHILDREN;
+                    case SUBTREE -> KeyRange.Depth.SUBTREE;
+                });
+    }
+
+    KeyRange range() {
+        return range;
+    }
+
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    /** Delivers the first batch. The keys are absolute. */
+    void load(long revision, List<Entry> entries) {
+        List<WatchBatch.Change> changes = new ArrayList<>();
+        namespace.relative(entries).forEach(entry -> compare(entry.key(), Optional.of(entry), changes));
+        isLoaded = true;
+        call(() -> listener.onBatch(new WatchBatch(revision, true, false, changes)));
+    }
+
+    /** Delivers the changes of a reply that lie in the range. Has no effect before the first batch. */
+    void update(Exchange.Reply reply, boolean gap) {
+        if (!isLoaded) {
+            return;
+        }
+        List<WatchBatch.Change> changes = new ArrayList<>();
+        reply.changes().forEach((changed, entry) -> {
+            if (range.contains(changed)) {
+                namespace.relative(changed).ifPresent(own -> compare(own, entry.flatMap(namespace::relative), changes));
+            }
+        });
+        if (gap || !changes.isEmpty()) {
+            changes.sort(Comparator.comparing(WatchBatch.Change::key));
+            call(() -> listener.onBatch(new WatchBatch(reply.revision(), false, gap, changes)));
+        }
+    }
+
+    private void compare(Key changed, Optional<Entry> now, List<WatchBatch.Change> changes) {
+        Long before = now.isPresent() ? known.put(changed, now.get().modRevision()) : known.remove(changed);
+        if (scope == Scope.QUEUE) {
+            if (now.isPresent() != (before != null) && !changed.equals(key)) {
+                TicketName.parse(changed.name())
+                        .map(name -> new QueueEntry(changed, name))
+                        .ifPresent(ticket -> changes.add(
+                                now.isPresent()
+                                        ? new WatchBatch.Change.Joined(ticket)
+                                        : new WatchBatch.Change.Left(ticket)));
+            }
+        } else if (!now.map(Entry::modRevision).equals(Optional.ofNullable(before))) {
+            changes.add(
+                    now.isPresent() ? new WatchBatch.Change.Put(now.get()) : new WatchBatch.Change.Removed(changed));
+        }
+    }
+
+    void end(QuorateException cause) {
+        call(() -> listener.onEnd(cause));
+        close();
+    }
+
+    private void call(Runnable delivery) {
+        try {
+            if (!isClosed) {
+                delivery.run();
+            }
+        } catch (Throwable e) {
+            log.error("The listener of the watch on {} threw", key, e);
+        }
+    }
+
+    @Override
+    public Key key() {
+        return key;
+    }
+
+    @Override
+    public Scope scope() {
+        return scope;
+    }
+
+    /** Stops the deliveries. The next exchange notifies the store. */
+    @Override
+    public void close() {
+        isClosed = true;
+    }
+}

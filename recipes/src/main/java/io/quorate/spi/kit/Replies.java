@@ -1,0 +1,77 @@
+package io.quorate.spi.kit;
+
+import io.quorate.Commit;
+import io.quorate.CommitFailedException;
+import io.quorate.CommitResult;
+import io.quorate.Entry;
+import io.quorate.Key;
+import io.quorate.Op;
+import io.quorate.SessionId;
+import io.quorate.spi.Listing;
+import io.quorate.spi.QueueEntry;
+import io.quorate.spi.Ticket;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** Turns the parts of an {@link Exchange.Reply} into the results of a session's operations. */
+final class Replies {
+
+    private Replies() {}
+
+    static CommitResult ofCommit(Commit commit, Exchange.Result result) {
+        if (!(result instanceof Exchange.Result.Refused refused)) {
+            return new CommitResult(((Exchange.Result.Applied) result).revision());
+        }
+        int index = refused.index();
+        if (refused.reason() == CommitFailedException.Reason.GUARD_FAILED) {
+            throw CommitFailedException.guardFailed(index, commit.guards().get(index));
+        }
+        Op op = commit.ops().get(index);
+        throw switch (refused.reason()) {
+            case KEY_EXISTS -> CommitFailedException.keyExists(index, op.key());
+            case NO_SUCH_KEY -> CommitFailedException.noSuchKey(index, op.key());
+            case HAS_CHILDREN -> CommitFailedException.hasChildren(index, op.key());
+            case PARENT_IS_OWNED -> CommitFailedException.parentIsOwned(index, op.key());
+            case UNEXPECTED_REVISION ->
+                CommitFailedException.unexpectedRevision(
+                        index,
+                        op.key(),
+                        op instanceof Op.Update update
+                                ? update.expectedRevision()
+                                : ((Op.Delete) op).expectedRevision());
+            case GUARD_FAILED, FOREIGN_ENTRY ->
+                new IllegalArgumentException("no operation fails with " + refused.reason());
+        };
+    }
+
+    static List<Ticket> ofEnqueue(List<Key> queues, SessionId owner, Exchange.Result result) {
+        if (result instanceof Exchange.Result.Refused refused) {
+            throw CommitFailedException.parentIsOwned(refused.index(), queues.get(refused.index()));
+        }
+        Exchange.Result.Enqueued enqueued = (Exchange.Result.Enqueued) result;
+        List<Ticket> tickets = new ArrayList<>();
+        for (int i = 0; i < queues.size(); i++) {
+            Key queue = queues.get(i);
+            List<QueueEntry> line = enqueued.queues().get(i).stream()
+                    .map(name -> new QueueEntry(queue.child(name.toString()), name))
+                    .toList();
+            int last = line.size() - 1;
+            tickets.add(new Ticket(queue, line.get(last), enqueued.revision(), owner, line.subList(0, last)));
+        }
+        return List.copyOf(tickets);
+    }
+
+    /** Returns the listing of a parent from the entries of the parent and its children, which are ordered by key. */
+    static Listing ofList(Key parent, Listing.Content content, List<Entry> entries) {
+        List<Entry> children = entries.stream()
+                .filter(entry -> !entry.key().equals(parent))
+                .sorted(Comparator.comparingLong(Entry::createRevision))
+                .toList();
+        return new Listing(
+                parent,
+                parent.isRoot() || children.size() < entries.size(),
+                children.stream().map(Entry::key).toList(),
+                content == Listing.Content.ENTRIES ? children : List.of());
+    }
+}

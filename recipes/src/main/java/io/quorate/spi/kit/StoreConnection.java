@@ -1,0 +1,38 @@
+package io.quorate.spi.kit;
+
+import io.quorate.BackendUnavailableException;
+import io.quorate.SessionExpiredException;
+import io.quorate.SessionId;
+
+/**
+ * The connection of one session to its store. The author of an {@link ExchangeBackend} implements it.
+ *
+ * <p>One thread of the session calls {@link #exchange} and {@link #endSession}, one at a time. They may block, but
+ * should give up after half of the session timeout.
+ */
+public interface StoreConnection extends AutoCloseable {
+
+    /** Returns the identity that the store gave the session. It must not block. */
+    SessionId id();
+
+    /**
+     * Sends an exchange and waits for its reply. Connects again first if the last call has failed.
+     *
+     * @throws SessionExpiredException if the store has ended the session
+     * @throws BackendUnavailableException if there is no reply. The session is then suspended, and sends the same
+     *     exchange again. Any other exception has the same effect
+     */
+    Exchange.Reply exchange(Exchange exchange);
+
+    /**
+     * Ends the session in the store, and removes all its entries at one revision. If it throws, the session expires.
+     */
+    void endSession();
+
+    /**
+     * Releases the resources of this connection, and makes a blocked call fail. Called once, by another thread. It must
+     * not block.
+     */
+    @Override
+    void close();
+}
