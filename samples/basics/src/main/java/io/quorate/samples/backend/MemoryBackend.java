@@ -8,6 +8,9 @@ import io.quorate.spi.kit.ExchangeBackend;
 import io.quorate.spi.kit.StoreConnection;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /** A backend on a store in memory. All backends on one store coordinate with each other. */
@@ -34,7 +37,16 @@ public class MemoryBackend extends ExchangeBackend {
 
     @Override
     public CompletableFuture<BackendView> describe() {
-        BackendView.Member only = BackendView.Member.of("memory", BackendView.Role.STANDALONE);
+        OptionalInt sessions = OptionalInt.of(store.usage().sessions());
+        BackendView.Member only = new BackendView.Member(
+                "memory",
+                BackendView.Role.STANDALONE,
+                OptionalLong.empty(),
+                Optional.empty(),
+                sessions,
+                sessions,
+                OptionalLong.empty(),
+                Optional.empty());
         return CompletableFuture.completedFuture(new BackendView("memory", true, List.of(only)));
     }
 }

@@ -129,7 +129,9 @@ public final class MemoryStore {
             changed.values().removeIf(revision -> revision <= exchange.seenRevision());
             Map<Key, Optional<Entry>> changes = new HashMap<>();
             changed.keySet().forEach(key -> changes.put(key, tree.get(key)));
-            List<List<Entry>> reads = exchange.reads().stream().map(tree::read).toList();
+            List<List<Entry>> reads = exchange.reads().stream()
+                    .map(range -> tree.read(range).toList())
+                    .toList();
             return new Exchange.Reply(tree.revision(), lastResults, reads, changes);
         }
 

@@ -52,12 +52,17 @@ final class MemoryTree {
         return draft.getOrDefault(key, Optional.ofNullable(entries.get(key)));
     }
 
-    List<Entry> read(KeyRange range) {
+    Stream<Entry> read(KeyRange range) {
+        if (range.depth() == KeyRange.Depth.ENTRY) {
+            return Stream.ofNullable(entries.get(range.key()));
+        }
         String prefix = range.key().toString();
-        return entries.tailMap(range.key(), true).values().stream()
-                .takeWhile(entry -> entry.key().toString().startsWith(prefix))
-                .filter(entry -> range.contains(entry.key()))
-                .toList();
+        return Stream.iterate(
+                        entries.ceilingKey(range.key()),
+                        key -> key != null && key.toString().startsWith(prefix),
+                        entries::higherKey)
+                .filter(range::contains)
+                .map(entries::get);
     }
 
     int countOwned() {
@@ -141,10 +146,7 @@ final class MemoryTree {
     }
 
     private boolean hasChildren(Key key) {
-        return Stream.concat(
-                        read(new KeyRange(key, KeyRange.Depth.CHILDREN)).stream()
-                                .map(Entry::key),
-                        draft.keySet().stream())
+        return Stream.concat(read(new KeyRange(key, KeyRange.Depth.CHILDREN)).map(Entry::key), draft.keySet().stream())
                 .anyMatch(other -> other.isChildOf(key) && get(other).isPresent());
     }
 
@@ -158,15 +160,19 @@ final class MemoryTree {
             if (refusal != null) {
                 return new Exchange.Result.Refused(refusal, lines.size());
             }
-            Stream<TicketName> ahead = read(new KeyRange(queue, KeyRange.Depth.CHILDREN)).stream()
-                    .flatMap(entry -> TicketName.parse(entry.key().name()).stream())
-                    .sorted(TicketName.FIFO);
+            Stream<TicketName> ahead = write.listsAhead() ? tickets(queue) : Stream.empty();
             lines.add(Stream.concat(ahead, Stream.of(name)).toList());
         }
         draft.keySet().stream()
                 .filter(key -> !TicketName.isReserved(key.name()))
                 .forEach(key -> temporary.put(key, revision + 1));
         return new Exchange.Result.Enqueued(publish(), lines);
+    }
+
+    private Stream<TicketName> tickets(Key queue) {
+        return read(new KeyRange(queue, KeyRange.Depth.CHILDREN))
+                .flatMap(entry -> TicketName.parse(entry.key().name()).stream())
+                .sorted(TicketName.FIFO);
     }
 
     /** Removes the entries of a session at one revision, and returns whether it had any. */

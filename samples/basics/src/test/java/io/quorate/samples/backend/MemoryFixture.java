@@ -154,7 +154,9 @@ final class MemoryFixture implements BackendFixture {
 
     @Override
     public void hang(Session session) {
-        connection(session).hangIsOver = new CompletableFuture<>();
+        if (connection(session).hangIsOver.isDone()) {
+            connection(session).hangIsOver = new CompletableFuture<>();
+        }
     }
 
     @Override
