@@ -45,6 +45,11 @@ public record Exchange(
         reads = List.copyOf(reads);
     }
 
+    @Override
+    public String toString() {
+        return Printable.describe(this);
+    }
+
     /** A change of the store. */
     public sealed interface Write {
 
@@ -83,7 +88,12 @@ public record Exchange(
          *
          * @param queues for each queue, the tickets ahead if the write asked for them, and then the new ticket
          */
-        record Enqueued(long revision, List<List<TicketName>> queues) implements Result {}
+        record Enqueued(long revision, List<List<TicketName>> queues) implements Result {
+            @Override
+            public String toString() {
+                return Printable.describe(this);
+            }
+        }
 
         /**
          * Nothing happened.
