@@ -92,7 +92,11 @@ final class Attacker implements AutoCloseable {
             case CHECKS_OF_A_LONG_ACCESS_LIST ->
                 assertThat(session().call(OpCode.multi, multi(50_000, i -> Op.check("/a", -1))))
                         .hasValue(0);
-            case WATCHER_THAT_DOES_NOT_READ -> fireEvents(1, 3_000, 80);
+            case WATCHER_THAT_DOES_NOT_READ -> {
+                // The watcher sends nothing. Its session must last until the events reach the limit, on any machine.
+                watch(session(60_000));
+                fireEvents(80);
+            }
             case UNREAD_REPLIES -> flood(60, frame(OpCode.getData, new GetDataRequest("/hostile", false)), 12);
             case INCOMPLETE_FRAMES ->
                 flood(280, ByteBuffer.allocate(1_000_000).putInt(0, 1_040_000).array(), 1);
@@ -109,7 +113,12 @@ final class Attacker implements AutoCloseable {
             case GROWING_ACCESS_LISTS -> growAccessLists();
             case EXPENSIVE_READS -> readExpensively();
             case LARGE_WRITES -> flood(40, frame(OpCode.setData, new SetDataRequest("/hostile", LARGE, -1)), 3);
-            case EVENTS_FOR_MANY_WATCHERS -> fireEvents(300, 3_000, 1);
+            case EVENTS_FOR_MANY_WATCHERS -> {
+                for (int i = 0; i < 300; i++) {
+                    watch(session());
+                }
+                fireEvents(1);
+            }
             case WORDS_AND_GARBAGE -> sendWordsAndGarbage();
             case FULL_STATE -> fillState();
             case SESSIONS -> openSessions();
@@ -128,8 +137,12 @@ final class Attacker implements AutoCloseable {
     }
 
     private HostileConnection session() throws IOException {
+        return session(5_000);
+    }
+
+    private HostileConnection session(int timeoutMillis) throws IOException {
         HostileConnection connection = connect(address());
-        boolean unused = connection.openSession(5_000);
+        boolean unused = connection.openSession(timeoutMillis);
         return connection;
     }
 
@@ -145,12 +158,13 @@ final class Attacker implements AutoCloseable {
         senders.forEach(sender -> sender.send(bytes, times));
     }
 
-    private void fireEvents(int watchers, int changes, int times) throws IOException {
-        for (int i = 0; i < watchers; i++) {
-            session().call(OpCode.addWatch, new AddWatchRequest("/hostile", 1));
-        }
+    private static void watch(HostileConnection watcher) throws IOException {
+        watcher.call(OpCode.addWatch, new AddWatchRequest("/hostile", 1));
+    }
+
+    private void fireEvents(int times) throws IOException {
         HostileConnection writer = session();
-        MultiOperationRecord updates = multi(changes, i -> Op.setData(LONG_PATH, null, -1));
+        MultiOperationRecord updates = multi(3_000, i -> Op.setData(LONG_PATH, null, -1));
         for (int i = 0; i < times; i++) {
             writer.call(OpCode.multi, updates);
         }

@@ -14,6 +14,7 @@ import io.quorate.job.JobSnapshot.Run;
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
 import io.quorate.lease.AsyncLeaseTask;
+import io.quorate.lease.Lease;
 import io.quorate.testing.RecipeContract;
 import java.time.Duration;
 import java.time.Instant;
@@ -133,6 +134,30 @@ public abstract class JobContract extends RecipeContract {
                     return instances.stream().anyMatch(each -> each.isIdle(state));
                 },
                 "nothing is to be done");
+    }
+
+    /**
+     * Waits until a later term than that of the last run has nothing to do. If a test moved the clocks during the
+     * handover, the job would rightly conclude that it was away for that long.
+     */
+    void eventuallyHandedOver() {
+        eventually(
+                () -> {
+                    JobSnapshot state = current();
+                    long lastToken = log.size() == 0 ? 0 : log.last().run.token();
+                    // Due times that an instance has found overdue also run on one whose clock has not reached them.
+                    boolean hasOverdue = state.runs().stream()
+                            .anyMatch(run -> !state.nextDueAt().orElseThrow().isAfter(run.startedAt()));
+                    return !hasOverdue
+                            && instances.stream()
+                                    .anyMatch(each -> each.isIdle(state)
+                                            && each.job()
+                                                            .leadership()
+                                                            .map(Lease::token)
+                                                            .orElse(0L)
+                                                    > lastToken);
+                },
+                "the next instance leads, and has nothing to do");
     }
 
     /** Makes a whole exchange with the backend, in which a run would begin if it could. */

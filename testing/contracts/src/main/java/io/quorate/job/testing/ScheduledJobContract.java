@@ -46,17 +46,19 @@ public abstract class ScheduledJobContract extends JobContract {
         ManualClock ahead = new ManualClock(NOON.plus(Duration.ofMinutes(3)));
         start("a", EACH_MINUTE, log.brief("a"), ahead);
         start("b", EACH_MINUTE, log.brief("b"));
-        eventuallyIdle();
+        eventuallyHandedOver();
 
         for (int minute = 1; minute <= 12; minute++) {
             ahead.advance(Duration.ofMinutes(1));
             setClocks(clock.instant().plus(Duration.ofMinutes(1)));
-            eventuallyIdle();
+            eventuallyHandedOver();
         }
 
         List<Instant> dueTimes = log.dueTimes();
         assertThat(dueTimes)
-                .as("each due time has one run, in order")
+                .as(
+                        "each due time has one run, in order; the runs are %s",
+                        current().runs())
                 .containsExactlyElementsOf(IntStream.range(0, dueTimes.size())
                         .mapToObj(i -> dueTimes.get(0).plus(Duration.ofMinutes(i)))
                         .toList());
