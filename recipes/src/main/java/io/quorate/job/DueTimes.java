@@ -136,7 +136,8 @@ final class DueTimes {
     /** Returns the time of a request, or the next instant that identifies no other run. */
     private Instant unique(Instant requestedAt, JobRecord record) {
         Instant dueAt = requestedAt;
-        while (schedule.has(dueAt) || record.hasRun(dueAt)) {
+        // An overdue time may come from an instance with another schedule.
+        while (schedule.has(dueAt) || record.hasRun(dueAt) || record.overdue().contains(dueAt)) {
             dueAt = dueAt.plusNanos(1);
         }
         return dueAt;

@@ -83,6 +83,18 @@ final class DueTimesTest {
     }
 
     @Test
+    void requestedRunAvoidsAnOverdueTimeOfAnotherSchedule() {
+        Instant shared = NOON.plusSeconds(20);
+        JobRecord record =
+                JobRecord.beginningAt(NOON).withOverdue(List.of(shared)).withRequest(Optional.of(shared));
+
+        Decision requested = dueTimes.claim(record, new Runner("a", 1), shared);
+
+        assertThat(requested.record().overdue()).containsExactly(shared);
+        assertThat(requested.run().orElseThrow().dueAt()).isEqualTo(shared.plusNanos(1));
+    }
+
+    @Test
     void scheduleThatDoesNotAdvanceIsRefused() {
         DueTimes stuck = new DueTimes(new DeployedSchedule(Optional::of), settings);
 
