@@ -6,7 +6,7 @@
  */
 @SuppressWarnings("module") // The modules that it names are compiled after this module.
 module io.quorate.recipes {
-    requires org.slf4j;
+    requires transitive org.slf4j;
     // For the codecs of JSON and YAML documents; not transitive, or every module that uses this one would need
     // both versions of Jackson to compile.
     requires static com.fasterxml.jackson.databind;

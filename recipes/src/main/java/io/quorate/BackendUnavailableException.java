@@ -15,7 +15,7 @@ public final class BackendUnavailableException extends QuorateException {
     public enum Reason {
         /** No member or server answered. */
         UNREACHABLE,
-        /** Members answered, but too few of them to decide anything. Retry when they are back. */
+        /** Members answered, but too few of them to decide anything, or the database is a standby. Retry later. */
         NO_QUORUM,
         /** The backend protects itself. Retry later, and more slowly. */
         OVERLOADED,

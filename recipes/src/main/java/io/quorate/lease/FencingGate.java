@@ -5,11 +5,11 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Protects a resource from stale holders: accepts a token only if it is at least the highest one seen.
+ * Protects a resource in this process from stale holders: accepts a token only if it is at least the highest one seen.
  *
- * <p>It belongs where the resource is, since only there can the check and the action be one step. This class is that
- * rule for a resource in this process; a database keeps the highest token in a column and puts the comparison into the
- * update's condition, a file store into a conditional write.
+ * <p><b>It does not protect a database or a file that other processes write to</b>, because each process would have a
+ * gate of its own. The check belongs where the resource is: a database keeps the highest token in a column and puts the
+ * comparison into the update's condition, a file store into a conditional write.
  *
  * <p>Actions run one at a time. A holder may pass as often as it likes with the same token. Safe for use by many
  * threads.

@@ -31,7 +31,7 @@ public interface Lease {
      * Returns whether the ownership is proven at this moment. Once false it stays false.
      *
      * <p>It says nothing about the next moment. Put writes that a stale holder must not make into a commit with the
-     * {@link #guard()}, or behind a {@link FencingGate}.
+     * {@link #guard()}, or into a database transaction that checks the lease or its {@link #token()}.
      */
     boolean isHeld();
 

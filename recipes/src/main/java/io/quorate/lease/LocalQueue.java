@@ -485,7 +485,7 @@ final class LocalQueue implements QueueTracker.Listener {
         QueueEntry entry = next.ticket().place();
         owned.put(entry, ownership);
         tracker.watchOwnSoon(true);
-        ownership.start(() -> tracker.removed(entry));
+        ownership.start(() -> tracker.removing(entry), () -> tracker.removed(entry));
         next.granted(ownership);
     }
 

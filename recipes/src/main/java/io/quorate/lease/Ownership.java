@@ -59,6 +59,9 @@ final class Ownership implements TicketLease {
     /** The watches for revocation requests; touched on the event loop only. */
     private final List<Revocation.HolderWatch> revocations = new ArrayList<>();
 
+    /** Runs when the removal of the ticket is sent; touched on the event loop only. */
+    private Runnable onRemoving = () -> {};
+
     /** Runs when the ticket is removed; touched on the event loop only. */
     private Runnable onRemoved = () -> {};
 
@@ -92,10 +95,12 @@ final class Ownership implements TicketLease {
     /**
      * Begins to watch the deadline. Called once, on the event loop.
      *
+     * @param onRemoving called when the removal of the ticket is sent, on the event loop
      * @param onRemoved called once the backend has confirmed that the ticket is removed, on the event loop; not if the
      *     session has ended
      */
-    void start(Runnable onRemoved) {
+    void start(Runnable onRemoving, Runnable onRemoved) {
+        this.onRemoving = onRemoving;
         this.onRemoved = onRemoved;
         awaitDeadline();
     }
@@ -271,6 +276,7 @@ final class Ownership implements TicketLease {
             session.eventLoop().execute(() -> {
                 forgetDeadline();
                 revocations.forEach(Revocation.HolderWatch::close);
+                onRemoving.run();
                 session.dequeue(ticket).whenComplete((done, failure) -> {
                     if (failure == null) {
                         onRemoved.run();

@@ -261,6 +261,14 @@ final class QueueTracker {
         }
     }
 
+    /** Spares an own ticket its watch, because the reply to its removal will say that it has left. */
+    void removing(QueueEntry entry) {
+        Ticket ticket = own.get(entry);
+        if (ticket != null) {
+            QueueEntry unused = own.watch(ticket.revision());
+        }
+    }
+
     /** Removes an own ticket after the backend has confirmed its removal. */
     void removed(QueueEntry entry) {
         if (own.contains(entry)) {

@@ -10,7 +10,8 @@ import java.util.concurrent.CompletableFuture;
  * A coordination service, seen through sessions.
  *
  * <p>Implementations are thread-safe. Creating a backend starts nothing; threads and connections begin with the first
- * {@link #open(SessionOptions)} and end with {@link #close()}.
+ * {@link #open(SessionOptions)} and end with {@link #close()}. Threads should also end by themselves soon after the
+ * last session; the contracts of the recipes expect that.
  */
 public interface Backend extends AutoCloseable {
 

@@ -10,7 +10,7 @@ import java.util.OptionalLong;
 /**
  * The state of a backend a moment ago, for health checks and display.
  *
- * @param kind what serves the interface, for people: {@code zookeeper}, {@code embedded}
+ * @param kind what serves the interface, for people: {@code postgresql}, {@code zookeeper}, {@code embedded}
  * @param available whether a write would probably succeed
  * @param members the members of the ensemble that are known, in a stable order
  */
@@ -18,13 +18,13 @@ public record BackendView(String kind, boolean available, List<Member> members) 
 
     /** The role of a member in its ensemble. */
     public enum Role {
-        /** Orders the writes of an ensemble. */
+        /** Orders the writes of an ensemble. In a database, a primary that has standbys. */
         LEADER,
-        /** Votes and follows a leader. */
+        /** Votes and follows a leader. In a database, a standby. */
         FOLLOWER,
         /** Follows a leader without a vote. */
         OBSERVER,
-        /** Serves alone, without an ensemble. */
+        /** Serves alone, without an ensemble or standbys. */
         STANDALONE,
         /** Reachable, but without a leader at the moment. */
         LOOKING,

@@ -69,6 +69,10 @@ public final class Backends {
             throw new IllegalArgumentException(
                     "a backend URI begins with a scheme, as in " + EXAMPLE + " or embedded:");
         }
+        if (uri.startsWith("jdbc:")) {
+            throw new IllegalArgumentException(
+                    "a backend URI is no JDBC URL; write postgresql://user@host:5432/database");
+        }
         try {
             // A scheme alone, as in embedded:, is no URI; with an empty query it is one.
             return new URI(uri.endsWith(":") ? uri + "?" : withEscapedBrackets(uri));
@@ -97,6 +101,6 @@ public final class Backends {
                 printable(
                         "no backend for the scheme '" + scheme + "' is on the class path; present: "
                                 + (known.isEmpty() ? "none" : String.join(", ", known))
-                                + ". Add io.quorate:quorate-backend-remote for zookeeper://, or io.quorate:quorate-backend-embedded for embedded:"));
+                                + ". Add io.quorate:quorate-backend-postgres for postgresql://, io.quorate:quorate-backend-remote for zookeeper://, or io.quorate:quorate-backend-embedded for embedded:"));
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.spi;
 import io.quorate.Key;
 import io.quorate.SessionId;
 import io.quorate.Subscription;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -58,6 +59,11 @@ public abstract class ForwardingSession implements Session {
     @Override
     public Subscription onState(Consumer<SessionState> listener) {
         return session.onState(listener);
+    }
+
+    @Override
+    public <T> Optional<T> unwrap(Class<T> type) {
+        return session.unwrap(type);
     }
 
     @Override

@@ -84,6 +84,14 @@ public interface Session extends AutoCloseable {
     Subscription onState(Consumer<SessionState> listener);
 
     /**
+     * Returns the backend's own object behind this session, if it has the given type. It lets a backend's module offer
+     * more than this interface, also through sessions that wrap this one.
+     */
+    default <T> Optional<T> unwrap(Class<T> type) {
+        return Optional.empty();
+    }
+
+    /**
      * Reads one entry; empty if the key does not exist. Cancelling it leaves nothing behind.
      *
      * @param key not {@link Key#ROOT}

@@ -1,5 +1,6 @@
 package io.quorate.embedded.process;
 
+import io.quorate.spi.testing.TcpProxy;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

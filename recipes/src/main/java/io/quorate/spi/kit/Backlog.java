@@ -1,9 +1,12 @@
 package io.quorate.spi.kit;
 
 import io.quorate.BackendUnavailableException;
+import io.quorate.Bytes;
 import io.quorate.Entry;
+import io.quorate.Op;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.QuorateException;
+import io.quorate.spi.Watch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -13,6 +16,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The operations and watches of a session: forms exchanges from them, and delivers the replies. Confined to the event
@@ -22,6 +26,7 @@ final class Backlog {
 
     private static final int MAX_WAITING = 10_000;
     private static final int MAX_PER_EXCHANGE = 50;
+    private static final int FULL_EXCHANGE_BYTES = 1 << 20;
 
     /** An operation, or the first load of a watch. */
     sealed interface Request {}
@@ -31,7 +36,7 @@ final class Backlog {
             implements Request {}
 
     /** A read, and the receiver of the entries and their revision. */
-    record Reading(KeyRange range, OperationFuture<?> future, ObjLongConsumer<List<Entry>> receiver)
+    record Reading(Exchange.Read read, OperationFuture<?> future, ObjLongConsumer<List<Entry>> receiver)
             implements Request {}
 
     /** A new watch. */
@@ -44,10 +49,26 @@ final class Backlog {
     private long number;
     private long seenRevision;
 
+    /** Whether a caller has cancelled an operation since the last search for such operations. */
+    private boolean mayHaveAbandoned;
+
+    /** Notes that a caller has cancelled an operation. */
+    void onCancelled() {
+        mayHaveAbandoned = true;
+    }
+
+    long seenRevision() {
+        return seenRevision;
+    }
+
     /** Adds a request, or fails it if too many are waiting. Watches and removals of tickets are always accepted. */
     void add(Request request) {
         boolean isExempt = request instanceof Loading || isDequeue(request);
-        if (waiting.size() >= MAX_WAITING && !isExempt && !waiting.removeIf(Backlog::isAbandoned)) {
+        if (waiting.size() >= MAX_WAITING && mayHaveAbandoned) {
+            mayHaveAbandoned = false;
+            waiting.removeIf(Backlog::isAbandoned);
+        }
+        if (waiting.size() >= MAX_WAITING && !isExempt) {
             fail(
                     request,
                     new BackendUnavailableException(
@@ -71,10 +92,12 @@ final class Backlog {
     /** Forms the next exchange. The previous one must have its reply. */
     Exchange next() {
         List<Exchange.Write> writes = new ArrayList<>();
-        List<KeyRange> reads = new ArrayList<>();
+        List<Exchange.Read> reads = new ArrayList<>();
+        long bytes = 0;
         // The store reads after all writes, so a write that was issued after a read waits for the next exchange.
         while (!waiting.isEmpty()
                 && sent.size() < MAX_PER_EXCHANGE
+                && bytes < FULL_EXCHANGE_BYTES
                 && (reads.isEmpty() || !(waiting.peek() instanceof Writing))) {
             Request request = waiting.remove();
             if (isAbandoned(request)) {
@@ -83,11 +106,13 @@ final class Backlog {
             sent.add(request);
             if (request instanceof Writing writing) {
                 writes.add(writing.write());
+                bytes += valueBytes(writing.write());
             } else if (request instanceof Reading reading) {
-                reads.add(reading.range());
+                reads.add(reading.read());
             } else if (request instanceof Loading loading) {
                 watches.add(loading.watch());
-                reads.add(loading.watch().range());
+                reads.add(new Exchange.Read(
+                        loading.watch().range(), loading.watch().scope() != Watch.Scope.QUEUE));
             }
         }
         watches.removeIf(ExchangeWatch::isClosed);
@@ -99,7 +124,26 @@ final class Backlog {
                 without(watchedInStore, before),
                 without(before, watchedInStore),
                 writes,
-                reads);
+                reads,
+                false);
+    }
+
+    private static long valueBytes(Exchange.Write write) {
+        if (write instanceof Exchange.Write.Enqueue enqueue) {
+            return size(enqueue.value());
+        }
+        long bytes = 0;
+        if (write instanceof Exchange.Write.Apply apply) {
+            for (Op op : apply.commit().ops()) {
+                bytes += op instanceof Op.Create create ? size(create.value()) : 0;
+                bytes += op instanceof Op.Update update ? size(update.value()) : 0;
+            }
+        }
+        return bytes;
+    }
+
+    private static int size(@Nullable Bytes value) {
+        return value == null ? 0 : value.size();
     }
 
     private static Set<KeyRange> without(Set<KeyRange> all, Set<KeyRange> others) {
@@ -110,6 +154,9 @@ final class Backlog {
     void deliver(Exchange.Reply reply, boolean gap) {
         seenRevision = reply.revision();
         watches.forEach(watch -> watch.update(reply, gap));
+        if (reply.postponed()) {
+            return;
+        }
         List<Runnable> results = new ArrayList<>();
         Iterator<Exchange.Result> written = reply.results().iterator();
         Iterator<List<Entry>> read = reply.reads().iterator();

@@ -1,5 +1,6 @@
 package io.quorate.spi.kit;
 
+import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.CommitFailedException;
@@ -26,8 +27,10 @@ import org.jspecify.annotations.Nullable;
  * @param seenRevision the revision of the last reply that the session has received, or 0
  * @param watched the ranges whose changes the session needs from now on
  * @param unwatched the ranges whose changes it no longer needs
- * @param writes at most 50
+ * @param writes at most 50. Those before the last one have less than 1 MiB of values together
  * @param reads at most 50
+ * @param maintenance whether the store should do its periodic work first, such as ending silent sessions. It is set in
+ *     the first exchange, and then a sixth of the timeout after each reply to such an exchange
  */
 public record Exchange(
         long number,
@@ -35,7 +38,8 @@ public record Exchange(
         Set<KeyRange> watched,
         Set<KeyRange> unwatched,
         List<Write> writes,
-        List<KeyRange> reads) {
+        List<Read> reads,
+        boolean maintenance) {
 
     /** Copies the collections. */
     public Exchange {
@@ -49,6 +53,13 @@ public record Exchange(
     public String toString() {
         return Printable.describe(this);
     }
+
+    /**
+     * A read of the entries in a range.
+     *
+     * @param needsValues if not, the store may leave the values out
+     */
+    public record Read(KeyRange range, boolean needsValues) {}
 
     /** A change of the store. */
     public sealed interface Write {
@@ -101,6 +112,14 @@ public record Exchange(
          * @param index the position of the guard, operation or queue that was in the way
          */
         record Refused(CommitFailedException.Reason reason, int index) implements Result {}
+
+        /** Nothing happened, because the store has reached a limit. A {@link Write.Dequeue} must never end this way. */
+        record Failed(BackendUnavailableException cause) implements Result {
+            @Override
+            public String toString() {
+                return Printable.describe(this);
+            }
+        }
     }
 
     /**
@@ -111,9 +130,25 @@ public record Exchange(
      * @param reads the entries of each read, in any order
      * @param changes the present entry, if any, of each key that has changed in a watched range after
      *     {@link Exchange#seenRevision()}. Further keys do no harm
+     * @param postponed whether the store has only renewed the session. The same exchange then arrives again
      */
     public record Reply(
-            long revision, List<Result> results, List<List<Entry>> reads, Map<Key, Optional<Entry>> changes) {
+            long revision,
+            List<Result> results,
+            List<List<Entry>> reads,
+            Map<Key, Optional<Entry>> changes,
+            boolean postponed) {
+
+        /** Creates the reply to an exchange that the store has served. */
+        public Reply(long revision, List<Result> results, List<List<Entry>> reads, Map<Key, Optional<Entry>> changes) {
+            this(revision, results, reads, changes, false);
+        }
+
+        /** Returns the reply of a store that has renewed the session, but cannot apply the writes yet. */
+        public static Reply postponed(long revision, Map<Key, Optional<Entry>> changes) {
+            return new Reply(revision, List.of(), List.of(), changes, true);
+        }
+
         @Override
         public String toString() {
             return Printable.describe(this);

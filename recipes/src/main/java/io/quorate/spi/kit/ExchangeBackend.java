@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * {@link StoreConnection} and implements {@link #describe()}.
  *
  * <p>A session has one exchange in flight. The operations that arrive meanwhile form the next one, which ends before
- * the first write that follows a read. This keeps their order. An idle session sends an empty exchange after a sixth of
- * its timeout. It refuses further operations with {@link BackendUnavailableException.Reason#OVERLOADED} while 10,000
- * are waiting.
+ * the first write that follows a read. This keeps their order. After each sixth of its timeout a session sends an
+ * exchange for the store's {@linkplain Exchange#maintenance() maintenance}, an empty one if it is idle. It refuses
+ * further operations with {@link BackendUnavailableException.Reason#OVERLOADED} while 10,000 are waiting.
  *
  * <p>Each session has two threads: its event loop, and one that waits for the store. Thread-safe.
  */

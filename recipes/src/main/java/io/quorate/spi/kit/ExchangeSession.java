@@ -51,6 +51,7 @@ final class ExchangeSession implements Session {
     private static final Logger log = EscapingLogger.of(ExchangeSession.class);
 
     private static final Duration FIRST_RETRY_DELAY = Duration.ofMillis(20);
+    private static final Duration LONGEST_POSTPONEMENT = Duration.ofMillis(200);
 
     private final SessionId id;
     private final SessionOptions options;
@@ -67,7 +68,7 @@ final class ExchangeSession implements Session {
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
     private volatile long provenUntilNanos;
-    private Subscription renewal = () -> {};
+    private boolean isMaintenanceDue = true;
     private boolean isExchanging;
 
     /** Whether news or a renewal needs an exchange, even if no operation waits. */
@@ -99,6 +100,13 @@ final class ExchangeSession implements Session {
     /** Begins to renew the session. Returns a future of its end. */
     CompletableFuture<Void> start(long openingSentNanos) {
         renewed(openingSentNanos);
+        eventLoop.schedule(
+                () -> {
+                    if (isMaintenanceDue && !isExchanging) {
+                        onNews();
+                    }
+                },
+                renewalInterval);
         return ended;
     }
 
@@ -142,33 +150,43 @@ final class ExchangeSession implements Session {
         return lifecycle.onState(listener);
     }
 
+    @Override
+    public <T> Optional<T> unwrap(Class<T> type) {
+        return Optional.of(connection).filter(type::isInstance).map(type::cast);
+    }
+
     // ---- operations
 
     @Override
     public CompletableFuture<Optional<Entry>> get(Key key, Read mode) {
         arguments.checkGet(key);
-        return read(key, KeyRange.Depth.ENTRY, all -> all.entry(key));
+        return read(key, KeyRange.Depth.ENTRY, true, all -> all.entry(key));
     }
 
     @Override
     public CompletableFuture<Listing> list(Key parent, Listing.Content content, Read mode) {
         arguments.checkKey(parent);
-        return read(parent, KeyRange.Depth.CHILDREN, all -> Replies.ofList(parent, content, all.entries()));
+        return read(
+                parent,
+                KeyRange.Depth.CHILDREN,
+                content == Listing.Content.ENTRIES,
+                all -> Replies.ofList(parent, content, all.entries()));
     }
 
     @Override
     public CompletableFuture<Snapshot> snapshot(Key prefix) {
         arguments.checkKey(prefix);
-        return read(prefix, KeyRange.Depth.SUBTREE, all -> all);
+        return read(prefix, KeyRange.Depth.SUBTREE, true, all -> all);
     }
 
-    private <T> CompletableFuture<T> read(Key key, KeyRange.Depth depth, Function<Snapshot, T> toResult) {
+    private <T> CompletableFuture<T> read(
+            Key key, KeyRange.Depth depth, boolean needsValues, Function<Snapshot, T> toResult) {
         OperationFuture<T> future = newFuture();
         KeyRange range = new KeyRange(namespace.absolute(key), depth);
         return submit(
                 future,
                 new Backlog.Reading(
-                        range,
+                        new Exchange.Read(range, needsValues),
                         future,
                         (entries, revision) -> settle(
                                 future,
@@ -218,9 +236,8 @@ final class ExchangeSession implements Session {
         return watch;
     }
 
-    /** Returns a future whose cancellation needs no action: the backlog skips the requests of completed futures. */
     private <T> OperationFuture<T> newFuture() {
-        return new OperationFuture<>(eventLoop, () -> {});
+        return new OperationFuture<>(eventLoop, backlog::onCancelled);
     }
 
     /** Completes a future with a result or with its exception. Returns whether the caller has received a result. */
@@ -281,33 +298,51 @@ final class ExchangeSession implements Session {
         }
     }
 
-    private void send(Exchange exchange, Duration retryDelay) {
+    /** Sends an exchange, for the first time or again. */
+    private void send(Exchange formed, Duration retryDelay) {
         if (state().isTerminal()) {
             return;
         }
+        Exchange exchange = new Exchange(
+                formed.number(),
+                backlog.seenRevision(),
+                formed.watched(),
+                formed.unwatched(),
+                formed.writes(),
+                formed.reads(),
+                isMaintenanceDue);
         io.post(() -> {
             long sentNanos = ticker().nanos();
             try {
                 Exchange.Reply reply = connection.exchange(exchange);
-                if (reply.results().size() != exchange.writes().size()
-                        || reply.reads().size() != exchange.reads().size()) {
+                if (!reply.postponed()
+                        && (reply.results().size() != exchange.writes().size()
+                                || reply.reads().size() != exchange.reads().size())) {
                     throw new IllegalStateException("a reply must have one result for each write and each read");
                 }
-                eventLoop.post(() -> onReply(reply, sentNanos));
+                eventLoop.post(() -> onReply(exchange, retryDelay, reply, sentNanos));
             } catch (Throwable e) {
                 eventLoop.post(() -> onFailure(exchange, retryDelay, e));
             }
         });
     }
 
-    private void onReply(Exchange.Reply reply, long sentNanos) {
+    private void onReply(Exchange exchange, Duration retryDelay, Exchange.Reply reply, long sentNanos) {
         if (state().isTerminal()) {
             return;
         }
         boolean gap = state() == SessionState.SUSPENDED;
         renewed(sentNanos);
+        if (exchange.maintenance()) {
+            isMaintenanceDue = false;
+            eventLoop.schedule(this::onMaintenanceDue, renewalInterval);
+        }
         lifecycle.publish(SessionState.CONNECTED);
         backlog.deliver(reply, gap);
+        if (reply.postponed()) {
+            retry(exchange, Collections.min(List.of(retryDelay, LONGEST_POSTPONEMENT)));
+            return;
+        }
         // After the operations that the listeners have just issued, so that these share one exchange.
         eventLoop.post(() -> {
             isExchanging = false;
@@ -317,8 +352,17 @@ final class ExchangeSession implements Session {
 
     private void renewed(long sentNanos) {
         provenUntilNanos = sentNanos + Proofs.provenNanos(options.timeout());
-        renewal.close();
-        renewal = eventLoop.schedule(this::onNews, renewalInterval);
+    }
+
+    /** The exchange for the store's maintenance also renews a session that is idle. */
+    private void onMaintenanceDue() {
+        isMaintenanceDue = true;
+        onNews();
+    }
+
+    private void retry(Exchange exchange, Duration delay) {
+        Duration nextDelay = Collections.min(List.of(delay.multipliedBy(2), renewalInterval));
+        eventLoop.schedule(() -> send(exchange, nextDelay), delay);
     }
 
     private void onFailure(Exchange exchange, Duration retryDelay, Throwable failure) {
@@ -333,8 +377,7 @@ final class ExchangeSession implements Session {
             log.warn("Session {} lost its connection, and keeps trying: {}", id, failure.toString());
             lifecycle.publish(SessionState.SUSPENDED);
         }
-        Duration nextDelay = Collections.min(List.of(retryDelay.multipliedBy(2), renewalInterval));
-        eventLoop.schedule(() -> send(exchange, nextDelay), retryDelay);
+        retry(exchange, retryDelay);
         sendNext();
     }
 

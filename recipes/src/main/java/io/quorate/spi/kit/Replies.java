@@ -20,6 +20,7 @@ final class Replies {
     private Replies() {}
 
     static CommitResult ofCommit(Commit commit, Exchange.Result result) {
+        throwIfFailed(result);
         if (!(result instanceof Exchange.Result.Refused refused)) {
             return new CommitResult(((Exchange.Result.Applied) result).revision());
         }
@@ -46,6 +47,7 @@ final class Replies {
     }
 
     static List<Ticket> ofEnqueue(List<Key> queues, SessionId owner, Exchange.Result result) {
+        throwIfFailed(result);
         if (result instanceof Exchange.Result.Refused refused) {
             throw CommitFailedException.parentIsOwned(refused.index(), queues.get(refused.index()));
         }
@@ -60,6 +62,12 @@ final class Replies {
             tickets.add(new Ticket(queue, line.get(last), enqueued.revision(), owner, line.subList(0, last)));
         }
         return List.copyOf(tickets);
+    }
+
+    private static void throwIfFailed(Exchange.Result result) {
+        if (result instanceof Exchange.Result.Failed failed) {
+            throw failed.cause();
+        }
     }
 
     /** Returns the listing of a parent from the entries of the parent and its children, which are ordered by key. */

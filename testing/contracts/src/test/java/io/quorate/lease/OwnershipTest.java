@@ -44,7 +44,7 @@ final class OwnershipTest {
         Ticket ticket = fixture.await(session.enqueue(Key.of("queue"), "x", null));
         Ownership ownership = new Ownership(
                 "a lock", counting(session), ticket, SuspensionPolicy.UNTIL_DEADLINE, Runnable::run, cause -> {});
-        session.eventLoop().execute(() -> ownership.start(() -> {}));
+        session.eventLoop().execute(() -> ownership.start(() -> {}, () -> {}));
         fixture.eventually(() -> timers == 1, "the deadline is awaited");
 
         fixture.await(ownership.closeAsync());

@@ -112,12 +112,14 @@ public final class MemoryStore {
         }
 
         private Exchange.Reply serve(Exchange exchange) {
-            expireOverdueSessions();
+            if (exchange.maintenance()) {
+                expireOverdueSessions();
+                tree.removeEmptyQueues();
+            }
             if (!sessions.containsKey(id)) {
                 throw new SessionExpiredException(id);
             }
             renewedNanos = ticker.nanos();
-            tree.removeEmptyQueues();
             if (exchange.number() > lastNumber) {
                 lastNumber = exchange.number();
                 watched.addAll(exchange.watched());
@@ -130,7 +132,7 @@ public final class MemoryStore {
             Map<Key, Optional<Entry>> changes = new HashMap<>();
             changed.keySet().forEach(key -> changes.put(key, tree.get(key)));
             List<List<Entry>> reads = exchange.reads().stream()
-                    .map(range -> tree.read(range).toList())
+                    .map(read -> tree.read(read.range()).toList())
                     .toList();
             return new Exchange.Reply(tree.revision(), lastResults, reads, changes);
         }

@@ -10,8 +10,8 @@ import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.kit.Exchange;
 import io.quorate.spi.kit.StoreConnection;
-import io.quorate.spi.testing.BackendFixture;
 import io.quorate.spi.testing.FaultKind;
+import io.quorate.spi.testing.RealTimeFixture;
 import io.quorate.spi.testing.ServiceState;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,18 +20,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
-import org.awaitility.Awaitility;
-import org.jspecify.annotations.Nullable;
 
 /** A store in memory, with a connection for each session that can fail. */
-final class MemoryFixture implements BackendFixture {
-
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+final class MemoryFixture extends RealTimeFixture {
 
     private final MemoryStore store = new MemoryStore();
     private final Map<SessionId, FaultyConnection> connections = new ConcurrentHashMap<>();
@@ -113,27 +107,6 @@ final class MemoryFixture implements BackendFixture {
     @Override
     public Duration sessionTimeout() {
         return Duration.ofSeconds(3);
-    }
-
-    @Override
-    public <T extends @Nullable Object> T await(CompletableFuture<T> future) {
-        eventually(future::isDone, "the future completes");
-        try {
-            return future.join();
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof RuntimeException cause ? cause : e;
-        }
-    }
-
-    @Override
-    public void eventually(BooleanSupplier condition, String what) {
-        if (!condition.getAsBoolean()) {
-            Awaitility.await(what)
-                    .pollInSameThread()
-                    .pollInterval(Duration.ofMillis(1))
-                    .atMost(LIMIT)
-                    .until(condition::getAsBoolean);
-        }
     }
 
     @Override

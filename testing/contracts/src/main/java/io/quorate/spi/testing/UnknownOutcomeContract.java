@@ -46,6 +46,8 @@ interface UnknownOutcomeContract extends ContractWorld {
         fixture().loseNextReply(session);
         long revision = update(session, A, "two").revision();
         assertThat(existing(session, A).modRevision()).isEqualTo(revision);
+        // A watch may skip a state that is over before it reports.
+        eventually(() -> view.revision() >= revision, "the update is seen");
         long last = delete(session, A).revision();
         eventually(() -> view.revision() >= last, "the deletion is seen");
         assertThat(view.moments().stream()

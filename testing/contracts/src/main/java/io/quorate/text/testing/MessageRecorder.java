@@ -62,7 +62,8 @@ final class MessageRecorder implements AutoCloseable {
             try {
                 exceptions.dump(file);
                 for (RecordedEvent event : RecordingFile.readAllEvents(file)) {
-                    String message = event.getString("message");
+                    // A library may record events of its own.
+                    String message = event.hasField("message") ? event.getString("message") : null;
                     String creator = creator(event);
                     if (message != null && creator != null) {
                         messages.add(creator + ": " + message);

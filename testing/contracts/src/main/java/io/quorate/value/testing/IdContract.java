@@ -128,9 +128,8 @@ public abstract class IdContract extends RecipeContract {
     @Test
     void floorOfOneClientHoldsForAll() {
         fixture().require(FaultKind.DELETE_RAW);
-        long floor = 1_000_000_000_000_000L;
         IdGenerator early = open("early").idGenerator(NAME);
-        take(10, early);
+        long floor = take(10, early) + 1_000_000_000_000_000L;
 
         IdGenerator moved = IdGenerator.of(open("moved"), NAME, floor);
         take(MANY, moved);

@@ -1,4 +1,4 @@
-package io.quorate.embedded.process;
+package io.quorate.spi.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

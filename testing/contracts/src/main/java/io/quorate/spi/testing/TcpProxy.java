@@ -1,4 +1,4 @@
-package io.quorate.embedded.process;
+package io.quorate.spi.testing;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -7,11 +7,14 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,20 +23,31 @@ import org.jspecify.annotations.Nullable;
  * <p>Bytes keep their order, and none are lost while a connection lives: data that is held back arrives later, as from
  * the buffers of routers. Safe for use by multiple threads. The proxy's own threads are daemons and end with it.
  */
-final class TcpProxy implements AutoCloseable {
+public final class TcpProxy implements AutoCloseable {
 
     private static final int BACKLOG = 64;
     private static final int PIECE = 16 << 10;
 
     /** One direction through the proxy, for all connections. */
-    static final class Way {
+    public static final class Way {
         private final ReentrantLock lock = new ReentrantLock();
         private final Condition opened = lock.newCondition();
         private boolean held;
         private volatile long delayMillis;
+        private volatile Predicate<String> breaks = piece -> false;
+
+        private Way() {}
+
+        /**
+         * Breaks a connection instead of passing on a piece that meets a condition. The condition gets each piece as
+         * text in ISO-8859-1, on the proxy's threads.
+         */
+        public void breakAt(Predicate<String> condition) {
+            breaks = condition;
+        }
 
         /** Holds back all bytes from now on, or releases them. */
-        void hold(boolean hold) {
+        public void hold(boolean hold) {
             lock.lock();
             try {
                 held = hold;
@@ -44,7 +58,7 @@ final class TcpProxy implements AutoCloseable {
         }
 
         /** Delays each piece of at most 16 KiB. */
-        void delay(long millis) {
+        public void delay(long millis) {
             delayMillis = millis;
         }
 
@@ -65,39 +79,45 @@ final class TcpProxy implements AutoCloseable {
     }
 
     private final ServerSocket server = new ServerSocket(0, BACKLOG, InetAddress.getLoopbackAddress());
-    private final int target;
+    private final IntSupplier target;
     private final Way forth = new Way();
     private final Way back = new Way();
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private volatile boolean refusing;
 
     /** Opens a port on loopback, chosen by the system. */
-    TcpProxy(int target) throws IOException {
-        this.target = target;
-        daemon("proxy of " + target, this::acceptAll);
+    public TcpProxy(int target) throws IOException {
+        this(() -> target);
     }
 
-    int port() {
+    /** Opens a port on loopback whose target can change, as after a failover. */
+    public TcpProxy(IntSupplier target) throws IOException {
+        this.target = target;
+        daemon("proxy on " + port(), this::acceptAll);
+    }
+
+    /** Returns the port to connect to. */
+    public int port() {
         return server.getLocalPort();
     }
 
     /** Returns the direction from the connecting side. */
-    Way forth() {
+    public Way forth() {
         return forth;
     }
 
     /** Returns the direction to the connecting side. */
-    Way back() {
+    public Way back() {
         return back;
     }
 
     /** Starts or stops closing new connections immediately. */
-    void refuse(boolean refuse) {
+    public void refuse(boolean refuse) {
         refusing = refuse;
     }
 
     /** Closes all connections. Both sides see a reset or an end. */
-    void cut() {
+    public void cut() {
         open.forEach(TcpProxy::close);
     }
 
@@ -114,7 +134,7 @@ final class TcpProxy implements AutoCloseable {
                 if (refusing) {
                     close(client);
                 } else {
-                    daemon("proxy of " + target + ", a connection", () -> connect(client));
+                    daemon("proxy on " + port() + ", a connection", () -> connect(client));
                 }
             } catch (IOException e) {
                 // The proxy is closing, or there are too many open files, which is temporary.
@@ -129,10 +149,10 @@ final class TcpProxy implements AutoCloseable {
         try {
             // An accepted connection sends nothing itself, so even the first packet is held back.
             forth.pass();
-            member.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), target));
+            member.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), target.getAsInt()));
             client.setTcpNoDelay(true);
             member.setTcpNoDelay(true);
-            daemon("proxy of " + target + ", back", () -> pump(member, client, back));
+            daemon("proxy on " + port() + ", back", () -> pump(member, client, back));
             pump(client, member, forth);
         } catch (IOException e) {
             end(client, member);
@@ -149,6 +169,9 @@ final class TcpProxy implements AutoCloseable {
             OutputStream out = to.getOutputStream();
             for (int length = in.read(piece); length >= 0; length = in.read(piece)) {
                 way.pass();
+                if (way.breaks.test(new String(piece, 0, length, StandardCharsets.ISO_8859_1))) {
+                    return;
+                }
                 out.write(piece, 0, length);
             }
             // The end of the stream is held back as well.

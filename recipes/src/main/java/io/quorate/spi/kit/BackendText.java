@@ -1,0 +1,43 @@
+package io.quorate.spi.kit;
+
+import io.quorate.internal.Durations;
+import io.quorate.internal.EscapingLogger;
+import io.quorate.internal.Printable;
+import java.time.DateTimeException;
+import java.time.Duration;
+import org.slf4j.Logger;
+
+/**
+ * Handles text as the other parts of Quorate do.
+ *
+ * <p>Keys, names and the messages of a server are foreign text. A line break in one of them could forge a log line.
+ * {@link io.quorate.QuorateException} escapes its own message.
+ */
+public final class BackendText {
+
+    private BackendText() {}
+
+    /** Returns a logger that escapes foreign text in all its events. */
+    public static Logger logger(Class<?> type) {
+        return EscapingLogger.of(type);
+    }
+
+    /** Escapes control characters and invisible ones, and cuts the text after 4,000 characters. */
+    public static String printable(String text) {
+        return Printable.printable(text);
+    }
+
+    /**
+     * Reads a duration such as {@code 250ms}, {@code 5s}, {@code 2m} or {@code PT5S}.
+     *
+     * @param what the name of the setting, for the message
+     * @throws IllegalArgumentException if the text has none of these forms. The message does not repeat the text
+     */
+    public static Duration duration(String what, String text) {
+        try {
+            return Durations.parse(text);
+        } catch (DateTimeException | ArithmeticException e) {
+            throw new IllegalArgumentException(printable(what + " must be a duration such as 500ms, 5s or PT5S"));
+        }
+    }
+}
