@@ -2,6 +2,7 @@ package io.quorate.embedded;
 
 import io.quorate.spi.testing.BackendContract;
 import io.quorate.spi.testing.BackendFixture;
+import io.quorate.support.Sampled;
 import io.quorate.support.Thorough;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Nested;
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The contract of backends on one member, in memory and on disk. */
 @Thorough
+@Sampled
 final class OneMemberBackendTest {
 
     @Nested

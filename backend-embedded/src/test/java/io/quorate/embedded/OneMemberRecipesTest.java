@@ -12,6 +12,7 @@ import io.quorate.recipes.testing.HandleContract;
 import io.quorate.recipes.testing.Limit;
 import io.quorate.recipes.testing.RefusalContract;
 import io.quorate.spi.testing.BackendFixture;
+import io.quorate.support.Sampled;
 import io.quorate.support.Thorough;
 import io.quorate.testing.GrowthContract;
 import io.quorate.text.testing.ForeignTextContract;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The contracts of recipes that need no failover, on one member in memory. */
 @Thorough
+@Sampled
 final class OneMemberRecipesTest {
 
     @Nested

@@ -10,6 +10,7 @@ import io.quorate.lock.testing.RevocationContract;
 import io.quorate.lock.testing.SemaphoreContract;
 import io.quorate.recipes.testing.FirstUseContract;
 import io.quorate.spi.testing.BackendFixture;
+import io.quorate.support.Sampled;
 import io.quorate.support.Thorough;
 import io.quorate.testing.QueueIsolationContract;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The contracts of locks and leaders on three members. */
+@Sampled
 final class ThreeMemberLeaseRecipesTest {
 
     @Nested

@@ -8,6 +8,7 @@ import io.quorate.breaker.testing.GuardedBackendContract;
 import io.quorate.config.testing.ConfigContract;
 import io.quorate.queue.testing.TaskDeliveryContract;
 import io.quorate.queue.testing.TaskQueueContract;
+import io.quorate.support.Sampled;
 import io.quorate.support.Thorough;
 import io.quorate.value.testing.IdContract;
 import io.quorate.value.testing.ValueContract;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Nested;
 
 /** The contracts of configurations, breakers, values, queues and barriers on an ensemble of three ZooKeeper servers. */
 @Thorough
+@Sampled
 final class EnsembleDataRecipesTest {
 
     @Nested

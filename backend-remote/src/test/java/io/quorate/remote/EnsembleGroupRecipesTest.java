@@ -7,11 +7,13 @@ import io.quorate.job.testing.ScheduledJobContract;
 import io.quorate.shard.testing.ShardContract;
 import io.quorate.shard.testing.ShardDeploymentContract;
 import io.quorate.shard.testing.ShardFailureContract;
+import io.quorate.support.Sampled;
 import io.quorate.support.Thorough;
 import org.junit.jupiter.api.Nested;
 
 /** The contracts of groups, discovery, shards and jobs on an ensemble of three ZooKeeper servers. */
 @Thorough
+@Sampled
 final class EnsembleGroupRecipesTest {
 
     @Nested

@@ -13,6 +13,7 @@ import io.quorate.recipes.testing.Limit;
 import io.quorate.recipes.testing.RefusalContract;
 import io.quorate.remote.testing.ZooKeeperServers;
 import io.quorate.spi.testing.BackendFixture;
+import io.quorate.support.Sampled;
 import io.quorate.support.Thorough;
 import io.quorate.testing.GrowthContract;
 import io.quorate.text.testing.ForeignTextContract;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Nested;
 
 /** The contracts of recipes that need no failover, on a single ZooKeeper server. */
 @Thorough
+@Sampled
 final class SingleServerRecipesTest {
 
     @Nested

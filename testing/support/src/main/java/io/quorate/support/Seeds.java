@@ -8,7 +8,8 @@ import java.util.stream.LongStream;
  * Seeds for tests that search for failures in random schedules. Tests that pin a known failure name their seeds
  * themselves.
  *
- * <p>A run is quick unless the environment variable {@code QUORATE_THOROUGH} is set, as it is in the gate.
+ * <p>A run is quick unless the environment variable {@code QUORATE_THOROUGH} is set, as it is in the gate. The gate
+ * also sets {@code QUORATE_SAMPLE}, and then takes three eighths of the seeds, other ones for each commit.
  */
 public final class Seeds {
 
@@ -20,6 +21,9 @@ public final class Seeds {
             Seeds.class.getClassLoader().getClass().getName().equals(MutatedClasses.class.getName());
 
     private static final boolean IS_THOROUGH = System.getenv("QUORATE_THOROUGH") != null;
+
+    private static final boolean IS_SAMPLE =
+            !System.getenv().getOrDefault("QUORATE_SAMPLE", "").isEmpty();
 
     /** A thorough run tries so many times as many seeds as a quick one. */
     private static final int THOROUGH_FACTOR = 8;
@@ -40,6 +44,9 @@ public final class Seeds {
      */
     public static LongStream ofContracts() {
         String count = System.getenv("QUORATE_SEEDS");
+        if (count == null && IS_SAMPLE) {
+            return stream(THOROUGH_FACTOR).map(seed -> 1 + Math.floorMod(seed, THOROUGH_FACTOR));
+        }
         return LongStream.rangeClosed(1, count == null ? ofThisRun(THOROUGH_FACTOR) : Long.parseLong(count));
     }
 
@@ -49,7 +56,10 @@ public final class Seeds {
     }
 
     private static int ofThisRun(int count) {
-        return IS_THOROUGH || HAS_A_MISTAKE ? count : Math.max(1, count / THOROUGH_FACTOR);
+        if (HAS_A_MISTAKE || (IS_THOROUGH && !IS_SAMPLE)) {
+            return count;
+        }
+        return Math.max(1, count * (IS_SAMPLE ? 3 : 1) / THOROUGH_FACTOR);
     }
 
     /**
