@@ -8,7 +8,7 @@
   <packaging>pom</packaging>
 
   <name>Quorate</name>
-  <description>Coordination recipes for Java: locks, leader election, live configuration and circuit breakers, on an embedded quorum or on ZooKeeper.</description>
+  <description>Coordination recipes for Java: locks, leader election, live configuration and circuit breakers, on PostgreSQL, on an embedded quorum or on ZooKeeper.</description>
   <url>https://github.com/quorate/quorate</url>
   <inceptionYear>2026</inceptionYear>
   <licenses>
@@ -38,7 +38,9 @@
     <module>testing/support</module>
     <module>recipes</module>
     <module>testing/contracts</module>
+    <module>testing/postgres</module>
     <module>backend-embedded</module>
+    <module>backend-postgres</module>
     <module>testing/junit</module>
     <module>integrations/log-tool</module>
     <module>backend-remote</module>
@@ -74,6 +76,8 @@
     <maven.source.skip>${unpublished}</maven.source.skip>
     <cyclonedx.skip>${unpublished}</cyclonedx.skip>
     <lint>all</lint>
+    <!-- A regular expression for further files that Error Prone and NullAway leave out. -->
+    <checks.excluded>none</checks.excluded>
     <!-- Tests cause failures on purpose, so loggers are off; -Dtest.log=debug turns them on. A test that reads a log names its logger in the
          simplelogger.properties of its module's test resources. -->
     <test.log>off</test.log>
@@ -99,6 +103,7 @@
     <curator.version>5.9.0</curator.version>
     <errorprone.version>2.42.0</errorprone.version>
     <guava.version>33.8.0-jre</guava.version>
+    <hikari.version>7.1.0</hikari.version>
     <jackson2.version>2.22.4</jackson2.version>
     <jackson3.version>3.3.0</jackson3.version>
     <jazzer.version>0.30.0</jazzer.version>
@@ -108,6 +113,7 @@
     <micrometer.version>1.18.0</micrometer.version>
     <nullaway.version>0.14.3</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
+    <postgresql.version>42.7.15</postgresql.version>
     <slf4j.version>2.0.20</slf4j.version>
     <spring-boot.version>4.2.0</spring-boot.version>
     <spring.version>7.1.0</spring.version>
@@ -157,6 +163,16 @@
       </dependency>
       <dependency>
         <groupId>io.quorate</groupId>
+        <artifactId>quorate-backend-postgres</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
+        <artifactId>quorate-test-postgres</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
         <artifactId>quorate-micrometer</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -186,6 +202,17 @@
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-core</artifactId>
         <version>${micrometer.version}</version>
+      </dependency>
+
+      <dependency>
+        <groupId>org.postgresql</groupId>
+        <artifactId>postgresql</artifactId>
+        <version>${postgresql.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.zaxxer</groupId>
+        <artifactId>HikariCP</artifactId>
+        <version>${hikari.version}</version>
       </dependency>
 
       <dependency>
@@ -589,7 +616,7 @@
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                   <!-- Results travel through the stages attached to a future, so the stage that attaching returns may be ignored. -->
-                  <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-(test-)?sources/.* -Xep:NullAway:ERROR -Xep:FutureReturnValueIgnored:OFF -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                  <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-(test-)?sources/.*|${checks.excluded} -Xep:NullAway:ERROR -Xep:FutureReturnValueIgnored:OFF -XepOpt:NullAway:OnlyNullMarked=true</arg>
                 </compilerArgs>
                 <annotationProcessorPaths>
                   <path>

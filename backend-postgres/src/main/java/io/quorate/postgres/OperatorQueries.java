@@ -1,0 +1,180 @@
+package io.quorate.postgres;
+
+import io.quorate.BackendUnavailableException.Reason;
+import io.quorate.OutcomeUnknownException;
+import io.quorate.SessionClosedException;
+import io.quorate.SessionId;
+import io.quorate.spi.BackendView;
+import io.quorate.spi.BackendView.Role;
+import io.quorate.spi.OpenSession;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Answers health checks and operators. The queries borrow a connection, one after the other, on a thread that ends when
+ * it is idle. Thread-safe.
+ */
+final class OperatorQueries {
+
+    private static final String KIND = "postgresql";
+    private static final int MAX_WAITING = 100;
+
+    /** The age in transactions from which a snapshot slows locks noticeably. A lock cycle takes seven. */
+    private static final int OLD_SNAPSHOT = 20_000;
+
+    private interface Query<T> {
+        T run(BorrowedConnection connection) throws SQLException;
+    }
+
+    private final Database database;
+    private final ThreadPoolExecutor executor = new ThreadPoolExecutor(
+            0, 1, 1, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_WAITING), OperatorQueries::newThread);
+
+    OperatorQueries(Database database) {
+        this.database = database;
+    }
+
+    private static Thread newThread(Runnable task) {
+        Thread thread = new Thread(task, "quorate-postgres-queries");
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    CompletableFuture<BackendView> describe() {
+        return submit(this::status).exceptionally(failure -> {
+            BackendView.Member unknown = new BackendView.Member(
+                    KIND,
+                    Role.UNREACHABLE,
+                    OptionalLong.empty(),
+                    Optional.empty(),
+                    OptionalInt.empty(),
+                    OptionalInt.empty(),
+                    OptionalLong.empty(),
+                    Optional.ofNullable(failure.getMessage()));
+            return new BackendView(KIND, false, List.of(unknown));
+        });
+    }
+
+    private BackendView status(BorrowedConnection connection) throws SQLException {
+        long beganNanos = database.ticker().nanos();
+        boolean hasSchema = new Schema(database, connection).exists();
+        Duration latency = Duration.ofNanos(database.ticker().nanos() - beganNanos);
+        if (!hasSchema) {
+            boolean isStandby = connection.queryRow(row -> row.getBoolean(1), "select pg_is_in_recovery()");
+            BackendView.Member server = BackendView.Member.of(KIND, isStandby ? Role.FOLLOWER : Role.STANDALONE);
+            return new BackendView(KIND, !isStandby && database.options().createSchema(), List.of(server));
+        }
+        return connection.queryRow(row -> view(row, latency), database.sql("select * from quorate.status()"));
+    }
+
+    private static BackendView view(ResultSet row, Duration latency) throws SQLException {
+        boolean isStandby = row.getBoolean("standby");
+        boolean isQuarantined = row.getBoolean("quarantined");
+        List<String> alerts = new ArrayList<>();
+        if (isStandby) {
+            alerts.add("the server is a standby; connect to the primary");
+        } else if (isQuarantined) {
+            alerts.add("after a failover or a restore, writes wait for " + row.getInt("longest_timeout_ms")
+                    + " ms, until all leases of the former server have run out");
+        }
+        if (row.getInt("oldest_snapshot_age") > OLD_SNAPSHOT) {
+            alerts.add(row.getString("oldest_snapshot_holder") + " holds a snapshot that is "
+                    + row.getInt("oldest_snapshot_age")
+                    + " transactions old; locks get slower and the tables grow until it ends");
+        }
+        Role primary = row.getInt("standbys") > 0 ? Role.LEADER : Role.STANDALONE;
+        BackendView.Member server = new BackendView.Member(
+                KIND,
+                isStandby ? Role.FOLLOWER : primary,
+                OptionalLong.of(row.getInt("epoch")),
+                Optional.of(latency),
+                OptionalInt.of(row.getInt("connections")),
+                OptionalInt.of(row.getInt("sessions")),
+                OptionalLong.empty(),
+                alerts.isEmpty() ? Optional.empty() : Optional.of(String.join(". ", alerts)));
+        return new BackendView(KIND, !isStandby && !isQuarantined, List.of(server));
+    }
+
+    CompletableFuture<List<OpenSession>> sessions() {
+        return submit(this::listSessions).exceptionally(failure -> List.of());
+    }
+
+    private List<OpenSession> listSessions(BorrowedConnection connection) throws SQLException {
+        List<OpenSession> sessions = new ArrayList<>();
+        try (PreparedStatement query = connection.prepare(database.sql("select * from quorate.list_sessions()"));
+                ResultSet row = query.executeQuery()) {
+            while (row.next()) {
+                sessions.add(new OpenSession(
+                        new SessionId(row.getLong("id")),
+                        Optional.of(row.getString("owner")),
+                        Optional.of(Duration.ofMillis(row.getInt("timeout_ms"))),
+                        List.of()));
+            }
+        }
+        return List.copyOf(sessions);
+    }
+
+    CompletableFuture<Void> endSession(SessionId session) {
+        return submit(connection -> connection.queryRow(
+                        row -> row.getBoolean(1),
+                        database.sql(SessionConnection.END),
+                        session.value(),
+                        database.options().losslessFailover()))
+                .thenAccept(isRemoved -> {
+                    if (!isRemoved) {
+                        throw new OutcomeUnknownException(
+                                "session " + session + " has ended, but its entries stay until a fenced transaction or"
+                                        + " the wait after a failover is over; they are then removed"
+                                        + " without further action",
+                                null);
+                    }
+                });
+    }
+
+    private <T> CompletableFuture<T> submit(Query<T> query) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        try {
+            executor.execute(() -> {
+                try {
+                    result.complete(run(query));
+                } catch (SQLException e) {
+                    result.completeExceptionally(database.explain(e));
+                } catch (RuntimeException e) {
+                    result.completeExceptionally(SqlFailures.unavailable(Reason.UNREACHABLE, SqlFailures.describe(e)));
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            result.completeExceptionally(
+                    executor.isShutdown()
+                            ? new SessionClosedException("the backend is closed")
+                            : SqlFailures.unavailable(Reason.OVERLOADED, MAX_WAITING + " queries wait for PostgreSQL"));
+        }
+        return result;
+    }
+
+    private <T> T run(Query<T> query) throws SQLException {
+        if (executor.isShutdown()) {
+            throw new SQLException("the backend is closed");
+        }
+        try (BorrowedConnection connection = database.borrow()) {
+            return query.run(connection);
+        }
+    }
+
+    /** Fails the waiting queries. It does not wait for one that runs. */
+    void close() {
+        executor.shutdownNow().forEach(Runnable::run);
+    }
+}

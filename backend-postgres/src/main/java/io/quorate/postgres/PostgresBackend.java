@@ -1,0 +1,93 @@
+package io.quorate.postgres;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.SessionId;
+import io.quorate.spi.BackendView;
+import io.quorate.spi.Capabilities;
+import io.quorate.spi.OpenSession;
+import io.quorate.spi.SessionOptions;
+import io.quorate.spi.Ticker;
+import io.quorate.spi.kit.ExchangeBackend;
+import io.quorate.spi.kit.StoreConnection;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import javax.sql.DataSource;
+
+/**
+ * A backend on PostgreSQL 14 or newer. It needs no extension and no superuser.
+ *
+ * <pre>{@code
+ * try (Backend backend = PostgresBackend.create(dataSource);
+ *         Quorate quorate = Quorate.open(backend)) {
+ *     ...
+ * }
+ * }</pre>
+ *
+ * <p>Each session keeps one connection of the data source, and the backend keeps one more for notifications. So a pool
+ * that the application has exhausted ends no lease. {@link #describe()} and the methods for operators borrow a third
+ * one for a moment. The backend returns each connection with the settings that it had.
+ *
+ * <p>Session timeouts range from 500 milliseconds to 1 minute. Thread-safe.
+ */
+public final class PostgresBackend extends ExchangeBackend {
+
+    private static final Capabilities LIMITS = new Capabilities(
+            Capabilities.DEFAULT_MAX_VALUE_BYTES,
+            Capabilities.DEFAULT_MAX_COMMIT_SIZE,
+            Duration.ofMillis(500),
+            Duration.ofMinutes(1));
+
+    private final Database database;
+    private final Notifications notifications;
+    private final OperatorQueries operator;
+
+    private PostgresBackend(DataSource dataSource, PostgresOptions options) {
+        super(LIMITS, options.connectionTimeout(), Ticker.system());
+        this.database = new Database(dataSource, options, Ticker.system());
+        this.notifications = new Notifications(database);
+        this.operator = new OperatorQueries(database);
+    }
+
+    /** Creates a backend with the default options. It contacts nothing yet, and never closes the data source. */
+    public static PostgresBackend create(DataSource dataSource) {
+        return create(dataSource, PostgresOptions.builder().build());
+    }
+
+    /** Creates a backend. It contacts nothing yet, and never closes the data source. */
+    public static PostgresBackend create(DataSource dataSource, PostgresOptions options) {
+        return new PostgresBackend(requireNonNull(dataSource, "dataSource"), requireNonNull(options, "options"));
+    }
+
+    @Override
+    protected StoreConnection connect(SessionOptions options, Runnable onNews) {
+        return SessionConnection.open(database, notifications, options, onNews);
+    }
+
+    /**
+     * Describes the server as one member. Its alert reports writes that are held back after a failover, and an old
+     * snapshot that keeps dead rows from being removed.
+     */
+    @Override
+    public CompletableFuture<BackendView> describe() {
+        return operator.describe();
+    }
+
+    @Override
+    public CompletableFuture<List<OpenSession>> sessions() {
+        return operator.sessions();
+    }
+
+    @Override
+    public CompletableFuture<Void> endSession(SessionId session) {
+        return operator.endSession(requireNonNull(session, "session"));
+    }
+
+    @Override
+    public void close() {
+        super.close();
+        notifications.close();
+        operator.close();
+    }
+}

@@ -1,0 +1,278 @@
+package io.quorate.postgres;
+
+import io.quorate.QuorateException;
+import io.quorate.SessionExpiredException;
+import io.quorate.SessionId;
+import io.quorate.spi.SessionOptions;
+import io.quorate.spi.kit.Exchange;
+import io.quorate.spi.kit.KeyRange;
+import io.quorate.spi.kit.StoreConnection;
+import java.net.SocketTimeoutException;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The connection of one session to the server. It borrows a new one from the data source after a failure.
+ *
+ * <p>The session's I/O thread owns all state except the volatile fields.
+ */
+final class SessionConnection implements StoreConnection, Notifications.Subscriber {
+
+    private static final String OPEN = "call quorate.open_session(?, ?, ?, ?, null, null, null)";
+    private static final String EXCHANGE =
+            "call quorate.exchange(?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?" + ", null".repeat(12) + ")";
+    static final String END = "call quorate.end_session(?, ?, null)";
+
+    /** The result of opening a session. The origin identifies the database. */
+    private record Opened(long id, long stamp, String origin) {}
+
+    private final Database database;
+    private final Notifications notifications;
+    private final Runnable onNews;
+    private final SessionId id;
+    private final String origin;
+    private final String exchangeSql;
+    private final Duration usualTimeout;
+    private final Stamps stamps;
+    private final Set<KeyRange> watched = new HashSet<>();
+
+    /** The stamp of the last confirmed renewal. A server that does not know it has lost commits. */
+    private long stamp;
+
+    private long replyNanos;
+    private Duration timeout;
+    private boolean wasPostponed;
+    private volatile long seenRevision;
+    private volatile boolean isWatching;
+    private volatile @Nullable BorrowedConnection connection;
+    private volatile @Nullable Thread borrower;
+    private volatile boolean isClosed;
+
+    private SessionConnection(
+            Database database, Notifications notifications, SessionOptions options, Runnable onNews, Opened opened) {
+        this.database = database;
+        this.notifications = notifications;
+        this.onNews = onNews;
+        this.id = new SessionId(opened.id());
+        this.origin = opened.origin();
+        this.stamp = opened.stamp();
+        this.exchangeSql = database.sql(EXCHANGE);
+        this.usualTimeout = options.timeout().dividedBy(2);
+        this.timeout = usualTimeout;
+        this.stamps = new Stamps(database.ticker());
+    }
+
+    /** Prepares the schema, and opens a session. */
+    static SessionConnection open(
+            Database database, Notifications notifications, SessionOptions options, Runnable onNews) {
+        BorrowedConnection connection = null;
+        try {
+            connection = database.borrow();
+            new Schema(database, connection).prepare();
+            Opened opened = insert(database, connection, options, notifications.channel());
+            SessionConnection session = new SessionConnection(database, notifications, options, onNews, opened);
+            session.connection = connection;
+            notifications.add(session);
+            connection = null;
+            return session;
+        } catch (SQLException e) {
+            if (connection != null && isWrongServer(e)) {
+                connection.abort();
+            }
+            throw database.explain(e);
+        } finally {
+            if (connection != null) {
+                connection.close();
+            }
+        }
+    }
+
+    private static Opened insert(
+            Database database, BorrowedConnection connection, SessionOptions options, String channel)
+            throws SQLException {
+        // Rounded up, because the client counts on the whole timeout.
+        int timeoutMillis = (int) options.timeout().plusNanos(999_999).toMillis();
+        Duration limit = database.options().connectionTimeout();
+        try (PreparedStatement call = connection.prepare(
+                database.sql(OPEN),
+                options.ownerName(),
+                timeoutMillis,
+                channel,
+                database.options().losslessFailover())) {
+            // Cancels the call. Otherwise each attempt would leave a process behind that waits for a missing standby.
+            call.setQueryTimeout((int) limit.toSeconds());
+            connection.setTimeout(limit.plusSeconds(1));
+            return BorrowedConnection.readRow(
+                    call, row -> new Opened(row.getLong(1), row.getLong(2), row.getString(3)));
+        }
+    }
+
+    /** Returns whether the pool must drop the connection, because only a new one can reach the primary. */
+    private static boolean isWrongServer(SQLException failure) {
+        return SqlFailures.stateOf(failure).equals(SqlFailures.STANDBY);
+    }
+
+    @Override
+    public SessionId id() {
+        return id;
+    }
+
+    Database database() {
+        return database;
+    }
+
+    String origin() {
+        return origin;
+    }
+
+    @Override
+    public Exchange.Reply exchange(Exchange exchange) {
+        watched.addAll(exchange.watched());
+        watched.removeAll(exchange.unwatched());
+        isWatching = !watched.isEmpty();
+        ReplyRow row;
+        try {
+            row = call(exchange).orElse(null);
+        } catch (SQLException e) {
+            throw failed(e);
+        }
+        if (row == null) {
+            disconnect();
+            throw new SessionExpiredException(id);
+        }
+        if (exchange.maintenance() || stamps.isEmpty()) {
+            stamps.add(row.stamp(), row.longestTimeout());
+        }
+        replyNanos = database.ticker().nanos();
+        stamp = row.stamp();
+        timeout = usualTimeout;
+        wasPostponed = row.reply().postponed();
+        seenRevision = row.reply().revision();
+        return row.reply();
+    }
+
+    private Optional<ReplyRow> call(Exchange exchange) throws SQLException {
+        boolean isReconnecting = connection == null;
+        BorrowedConnection connected = connected();
+        if (isReconnecting && database.ticker().nanos() - replyNanos > usualTimeout.toNanos()) {
+            // The server may have been down, and other sessions get a whole timeout to return.
+            stamps.clear();
+        }
+        // The maintenance also ends the quarantine after a failover.
+        boolean maintains = exchange.maintenance() || wasPostponed;
+        Steps steps = new Steps(exchange);
+        try (PreparedStatement call = connected.prepareOften(
+                exchangeSql,
+                id.value(),
+                stamp,
+                exchange.seenRevision(),
+                exchange.number(),
+                database.options().losslessFailover(),
+                maintains ? stamps.values() : null,
+                maintains ? stamps.agesMillis() : null,
+                steps.actions(),
+                steps.keys(),
+                steps.values(),
+                steps.numbers())) {
+            return BorrowedConnection.readRow(call, row -> ReplyRow.read(row, exchange));
+        }
+    }
+
+    private QuorateException failed(SQLException failure) {
+        BorrowedConnection used = connection;
+        if (used != null && isWrongServer(failure)) {
+            used.abort();
+        }
+        if (used != null && failure.getCause() instanceof SocketTimeoutException) {
+            // An exchange that always takes longer, such as a large read, must get through in the end.
+            timeout = Collections.min(List.of(timeout.multipliedBy(2), usualTimeout.multipliedBy(8)));
+        }
+        disconnect();
+        return database.explain(failure);
+    }
+
+    private BorrowedConnection connected() throws SQLException {
+        BorrowedConnection current = connection;
+        if (current == null) {
+            borrower = Thread.currentThread();
+            try {
+                requireOpen();
+                current = database.borrow();
+                connection = current;
+            } finally {
+                borrower = null;
+            }
+            requireOpen();
+        }
+        current.setTimeout(timeout);
+        return current;
+    }
+
+    private void requireOpen() throws SQLException {
+        if (isClosed) {
+            throw new SQLException("the session is closed");
+        }
+    }
+
+    private void disconnect() {
+        BorrowedConnection current = connection;
+        connection = null;
+        if (current != null) {
+            current.close();
+        }
+    }
+
+    @Override
+    public void endSession() {
+        // First, so that the notification of this end lets the listener return its connection at once.
+        notifications.remove(this);
+        try {
+            connected()
+                    .queryRow(
+                            row -> row.getBoolean(1),
+                            database.sql(END),
+                            id.value(),
+                            database.options().losslessFailover());
+        } catch (SQLException e) {
+            throw database.explain(e);
+        } finally {
+            disconnect();
+        }
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        notifications.remove(this);
+        BorrowedConnection current = connection;
+        if (current != null) {
+            current.abort();
+        }
+        Thread waiting = borrower;
+        if (waiting != null) {
+            waiting.interrupt();
+        }
+    }
+
+    @Override
+    public boolean isWatching() {
+        return isWatching;
+    }
+
+    @Override
+    public long seenRevision() {
+        return seenRevision;
+    }
+
+    @Override
+    public void onNews() {
+        onNews.run();
+    }
+}

@@ -1,0 +1,110 @@
+package io.quorate.postgres;
+
+import io.quorate.AccessDeniedException;
+import io.quorate.BackendUnavailableException;
+import io.quorate.BackendUnavailableException.Reason;
+import io.quorate.QuorateException;
+import java.sql.SQLException;
+import java.sql.SQLWarning;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.postgresql.util.PSQLException;
+import org.postgresql.util.PSQLWarning;
+import org.postgresql.util.ServerErrorMessage;
+
+/**
+ * Turns failures of the driver into exceptions that say what to do.
+ *
+ * <p>They have no cause, because the exceptions of pools and drivers may quote a URL with its password.
+ */
+final class SqlFailures {
+
+    // The states that the schema raises.
+    static final String LEASE_ENDED = "QR001";
+    static final String STANDBY = "QR002";
+    static final String OTHER_DATABASE = "QR003";
+
+    // The states that only this package raises.
+    static final String OTHER_PRODUCT = "QR020";
+    static final String NOT_REPLICATED = "QR021";
+
+    private static final Pattern PASSWORD = Pattern.compile("(?i)(?<=password=)[^&\\s]+|(?<=://)[^/\\s]*(?=@)");
+    private static final int MAX_CAUSES = 10;
+
+    private SqlFailures() {}
+
+    static QuorateException explain(SQLException failure, String schema) {
+        String text = describe(failure);
+        String state = stateOf(failure);
+        // The driver reports a missing password as a rejected connection.
+        if (state.startsWith("28") || (state.equals("08004") && text.contains("password"))) {
+            return new AccessDeniedException(
+                    "PostgreSQL refused the login: " + text + "; check the user and the password", null);
+        }
+        return switch (state) {
+            case "42501" ->
+                new AccessDeniedException(
+                        "PostgreSQL refused a right: " + text
+                                + "; let the owner of the schema run: GRANT USAGE ON SCHEMA " + schema
+                                + " TO <role>; GRANT EXECUTE ON ALL ROUTINES IN SCHEMA " + schema + " TO <role>",
+                        null);
+            case STANDBY, "25006" ->
+                unavailable(
+                        Reason.NO_QUORUM,
+                        "PostgreSQL is a standby, or the connection is read-only; connect to the primary");
+            case NOT_REPLICATED -> unavailable(Reason.NO_QUORUM, "PostgreSQL did not confirm a commit: " + text);
+            case "53100" -> unavailable(Reason.STORAGE_FULL, "the disk of PostgreSQL is full: " + text);
+            case "53200", "53300", "55P03" -> unavailable(Reason.OVERLOADED, "PostgreSQL is overloaded: " + text);
+            case OTHER_PRODUCT ->
+                unavailable(
+                        Reason.UNREACHABLE,
+                        "the data source leads to " + failure.getMessage()
+                                + "; this backend needs PostgreSQL and its JDBC driver");
+            default -> unavailable(Reason.UNREACHABLE, "PostgreSQL did not serve: " + text);
+        };
+    }
+
+    static BackendUnavailableException unavailable(Reason reason, String message) {
+        return new BackendUnavailableException(reason, message, null);
+    }
+
+    /**
+     * Returns the first SQLSTATE among a failure and its causes, or an empty text. Pools wrap the driver's failures.
+     */
+    static String stateOf(Throwable failure) {
+        return causes(failure)
+                .flatMap(cause ->
+                        cause instanceof SQLException sql ? Stream.ofNullable(sql.getSQLState()) : Stream.empty())
+                .findFirst()
+                .orElse("");
+    }
+
+    /** Returns a failure and its causes. */
+    static Stream<Throwable> causes(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES);
+    }
+
+    /** Returns the messages of a failure and its causes, without passwords and without the data of a statement. */
+    static String describe(Throwable failure) {
+        String text = causes(failure).map(SqlFailures::messageOf).distinct().collect(Collectors.joining(": "));
+        String state = stateOf(failure);
+        return PASSWORD.matcher(text).replaceAll("***") + (state.isEmpty() ? "" : " (SQLSTATE " + state + ")");
+    }
+
+    private static String messageOf(Throwable failure) {
+        ServerErrorMessage fromServer = failure instanceof PSQLException known ? known.getServerErrorMessage() : null;
+        String message = fromServer == null ? failure.getMessage() : fromServer.getMessage();
+        return message == null ? failure.getClass().getSimpleName() : message;
+    }
+
+    /**
+     * Returns whether a warning says that the wait for a standby was ended. Its text depends on the server's language.
+     */
+    static boolean mayBeUnreplicated(SQLWarning warning) {
+        ServerErrorMessage fromServer = warning instanceof PSQLWarning known ? known.getServerErrorMessage() : null;
+        String routine = fromServer == null ? null : fromServer.getRoutine();
+        return routine == null || routine.startsWith("SyncRep");
+    }
+}

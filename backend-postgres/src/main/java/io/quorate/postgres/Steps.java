@@ -1,0 +1,111 @@
+package io.quorate.postgres;
+
+import io.quorate.Bytes;
+import io.quorate.Commit;
+import io.quorate.Guard;
+import io.quorate.Key;
+import io.quorate.Op;
+import io.quorate.spi.kit.Exchange;
+import io.quorate.spi.kit.KeyRange;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An exchange as the four parallel arrays that the procedure takes. The reads come last.
+ *
+ * <pre>
+ * action                 key      value  number
+ * watch, unwatch         key             depth
+ * commit                                 how many guards and operations follow
+ *   guard, delete        key             expected revision
+ *   create, create owned key      value
+ *   update               key      value  expected revision
+ * enqueue                label    value  how many queues follow
+ *   queue                key             1 to list the tickets ahead
+ * dequeue                ticket
+ * read, read keys        key             depth
+ * </pre>
+ */
+final class Steps {
+
+    private record Step(String action, String key, @Nullable Bytes value, long number) {}
+
+    private final List<Step> steps = new ArrayList<>();
+
+    Steps(Exchange exchange) {
+        exchange.watched().forEach(range -> add("watch", range));
+        exchange.unwatched().forEach(range -> add("unwatch", range));
+        exchange.writes().forEach(this::add);
+        exchange.reads().forEach(read -> add(read.needsValues() ? "read" : "read keys", read.range()));
+    }
+
+    private void add(String action, KeyRange range) {
+        int depth = switch (range.depth()) {
+            case ENTRY -> 0;
+            case CHILDREN -> 1;
+            case SUBTREE -> 2;
+        };
+        add(action, range.key(), null, depth);
+    }
+
+    private void add(Exchange.Write write) {
+        if (write instanceof Exchange.Write.Apply apply) {
+            Commit commit = apply.commit();
+            steps.add(new Step(
+                    "commit",
+                    "",
+                    null,
+                    (long) commit.guards().size() + commit.ops().size()));
+            commit.guards().forEach(guard -> add("guard", guard.key(), null, expectedRevision(guard)));
+            commit.ops().forEach(this::add);
+        } else if (write instanceof Exchange.Write.Enqueue enqueue) {
+            steps.add(new Step(
+                    "enqueue",
+                    enqueue.label(),
+                    enqueue.value(),
+                    enqueue.queues().size()));
+            enqueue.queues().forEach(queue -> add("queue", queue, null, enqueue.listsAhead() ? 1 : 0));
+        } else {
+            add("dequeue", ((Exchange.Write.Dequeue) write).ticket(), null, 0);
+        }
+    }
+
+    private void add(Op op) {
+        if (op instanceof Op.Create create) {
+            add(create.lifetime() == Op.Lifetime.SESSION ? "create owned" : "create", op.key(), create.value(), 0);
+        } else if (op instanceof Op.Update update) {
+            add("update", op.key(), update.value(), update.expectedRevision());
+        } else {
+            add("delete", op.key(), null, ((Op.Delete) op).expectedRevision());
+        }
+    }
+
+    private void add(String action, Key key, @Nullable Bytes value, long number) {
+        steps.add(new Step(action, key.toString(), value, number));
+    }
+
+    /** Returns the revision that a guard demands of its key. */
+    static long expectedRevision(Guard guard) {
+        // No entry has a negative revision, and -1 would accept any.
+        return guard instanceof Guard.Unchanged unchanged ? Math.max(0, unchanged.modRevision()) : Op.ANY_REVISION;
+    }
+
+    String[] actions() {
+        return steps.stream().map(Step::action).toArray(String[]::new);
+    }
+
+    String[] keys() {
+        return steps.stream().map(Step::key).toArray(String[]::new);
+    }
+
+    byte[][] values() {
+        return steps.stream()
+                .map(step -> step.value() == null ? null : step.value().toByteArray())
+                .toArray(byte[][]::new);
+    }
+
+    long[] numbers() {
+        return steps.stream().mapToLong(Step::number).toArray();
+    }
+}

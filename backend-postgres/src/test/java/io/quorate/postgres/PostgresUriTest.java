@@ -1,0 +1,86 @@
+package io.quorate.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.quorate.spi.Backends;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.postgresql.ds.PGSimpleDataSource;
+
+final class PostgresUriTest {
+
+    private static PGSimpleDataSource dataSource(String uri, Map<String, String> environment) {
+        return (PGSimpleDataSource) new PostgresUri(URI.create(uri), environment::get).dataSource();
+    }
+
+    @Test
+    void partsReachTheDriver() {
+        PGSimpleDataSource source =
+                dataSource("postgresql://an%20a@one,%5B::1%5D:6432/a+b?sslmode=verify-full", Map.of("PGUSER", "other"));
+
+        assertThat(source.getUser()).isEqualTo("an a");
+        assertThat(source.getServerNames()).containsExactly("one", "[::1]");
+        assertThat(source.getPortNumbers()).containsExactly(5432, 6432);
+        assertThat(source.getDatabaseName()).isEqualTo("a+b");
+        assertThat(source.getSslMode()).isEqualTo("verify-full");
+        assertThat(source.getTargetServerType()).isEqualTo("primary");
+    }
+
+    @Test
+    void environmentSuppliesUserAndPassword() {
+        PGSimpleDataSource source = dataSource("postgres://one/shop", Map.of("PGUSER", "ana", "PGPASSWORD", "word"));
+
+        assertThat(source.getUser()).isEqualTo("ana");
+        assertThat(source.getPassword()).isEqualTo("word");
+    }
+
+    @Test
+    void parametersSetTheOptions() {
+        URI uri = URI.create("postgresql://one/shop?schema=s&createSchema=false&connectionTimeout=2s"
+                + "&pollInterval=7ms&losslessFailover=true");
+
+        assertThat(new PostgresUri(uri, name -> null).options())
+                .extracting(
+                        PostgresOptions::schema,
+                        PostgresOptions::createSchema,
+                        PostgresOptions::connectionTimeout,
+                        PostgresOptions::pollInterval,
+                        PostgresOptions::losslessFailover)
+                .containsExactly("s", false, Duration.ofSeconds(2), Duration.ofMillis(7), true);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            postgresql://app:hunter2@one/shop | PGPASSWORD
+            postgresql://app:hunter2@x@one/shop | PGPASSWORD
+            postgresql://app:hunter2/x@one/shop | host:port
+            postgresql://one/shop?password=hunter2 | PGPASSWORD
+            postgresql://one/shop?hunter2 | known are
+            postgresql://one/shop?schema=hunter2;drop | lower-case
+            postgresql://one/shop?schema=public | Quorate alone
+            postgresql://one/shop?schema=a&schema=b | twice
+            postgresql://one/shop?passwordFile=hunter2 | can read
+            postgresql://one/shop?sslmode=hunter2 | verify-full
+            postgresql://one/shop?createSchema=hunter2 | true or false
+            postgresql://one/shop?pollInterval=hunter2 | a duration
+            postgresql://one/shop?connectionTimeout=1ms | between
+            postgresql://one:0/shop | a port
+            postgresql://one | database
+            postgresql://one/shop/more | database
+            postgresql://one/shop#hunter2 | fragment
+            postgresql:shop | host is missing
+            jdbc:postgresql://one/shop?password=hunter2 | postgresql://
+            """)
+    void malformedUriIsRefusedWithoutBeingRepeated(String uri, String advice) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Backends.create(uri))
+                .withMessageContaining(advice)
+                .withMessageNotContaining("hunter2")
+                .withNoCause();
+    }
+}

@@ -1,0 +1,72 @@
+package io.quorate.support.postgres;
+
+import io.quorate.support.FreePorts;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.postgresql.ds.PGSimpleDataSource;
+
+/** An installed PgBouncer in transaction mode, in front of a server. */
+public final class PgBouncer implements AutoCloseable {
+
+    private final Path directory = Programs.newDirectory();
+    private final int port;
+    private final Process process;
+
+    /** Starts the pooler. It accepts the ordinary role of the server. */
+    public PgBouncer(PostgresServer server) {
+        Path settings = directory.resolve("pgbouncer.ini");
+        try {
+            port = FreePorts.find(1).get(0);
+            Path users = Files.writeString(directory.resolve("users"), '"' + PostgresServer.USER + "\" \"\"\n");
+            Files.writeString(
+                    settings,
+                    String.join(
+                            "\n",
+                            "[databases]",
+                            "* = host=127.0.0.1 port=" + server.port(),
+                            "[pgbouncer]",
+                            "listen_addr = 127.0.0.1",
+                            "listen_port = " + port,
+                            "unix_socket_dir =",
+                            "auth_type = trust",
+                            "auth_file = " + users,
+                            "pool_mode = transaction",
+                            "default_pool_size = 4",
+                            "server_round_robin = 1",
+                            "server_login_retry = 0",
+                            "ignore_startup_parameters = extra_float_digits",
+                            ""));
+            Files.setOwner(users, Files.getOwner(directory));
+            Files.setOwner(settings, Files.getOwner(directory));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        Path log = directory.resolve("log");
+        process = Programs.start(
+                Programs.unprivileged(Programs.find("pgbouncer").orElseThrow().toString(), settings.toString()), log);
+        Programs.awaitConnection(process, dataSource(), log);
+    }
+
+    /** Returns whether PgBouncer is installed. */
+    public static boolean isInstalled() {
+        return Programs.find("pgbouncer").isPresent();
+    }
+
+    /** Returns the port on 127.0.0.1. */
+    public int port() {
+        return port;
+    }
+
+    /** Returns a data source with the driver's defaults, which leads through the pooler. */
+    public PGSimpleDataSource dataSource() {
+        return PostgresServer.dataSource(port, PostgresServer.DATABASE, PostgresServer.USER);
+    }
+
+    @Override
+    public void close() {
+        Programs.end(process.toHandle(), "KILL");
+        Programs.delete(directory);
+    }
+}
