@@ -26,6 +26,13 @@
 
   <dependencyManagement>
     <dependencies>
+      <dependency>
+        <groupId>org.springframework</groupId>
+        <artifactId>spring-framework-bom</artifactId>
+        <version>${spring.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
       <!-- The clients of etcd and of ZooKeeper share one Netty, and etcd's brings two versions of gRPC. -->
       <dependency>
         <groupId>io.grpc</groupId>
@@ -58,6 +65,14 @@
       <artifactId>quorate-backend-remote</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-backend-postgres</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-test-postgres</artifactId>
+    </dependency>
+    <dependency>
       <!-- Finds free ports. -->
       <groupId>io.quorate</groupId>
       <artifactId>quorate-test-support</artifactId>
@@ -79,6 +94,20 @@
     <dependency>
       <groupId>org.apache.curator</groupId>
       <artifactId>curator-recipes</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-provider-jdbc-template</artifactId>
+      <version>7.10.1</version>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.integration</groupId>
+      <artifactId>spring-integration-jdbc</artifactId>
+      <version>7.2.0</version>
+    </dependency>
+    <dependency>
+      <groupId>com.zaxxer</groupId>
+      <artifactId>HikariCP</artifactId>
     </dependency>
     <dependency>
       <groupId>io.etcd</groupId>

@@ -25,6 +25,10 @@
     </dependency>
     <dependency>
       <groupId>io.quorate</groupId>
+      <artifactId>quorate-backend-postgres</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
       <artifactId>quorate-backend-remote</artifactId>
     </dependency>
     <dependency>
@@ -110,6 +114,13 @@
                     <exclude>META-INF/maven/com.google.guava/**</exclude>
                   </excludes>
                 </filter>
+                <filter>
+                  <!-- Annotations that the driver does not need at run time. -->
+                  <artifact>org.checkerframework:checker-qual</artifact>
+                  <excludes>
+                    <exclude>**</exclude>
+                  </excludes>
+                </filter>
                 <!-- The jar of the log tool has copies of other modules' classes. One package comes from it, the others from their modules. -->
                 <filter>
                   <artifact>io.quorate:quorate-tools</artifact>
@@ -157,6 +168,11 @@
         <dependency>
           <groupId>io.quorate</groupId>
           <artifactId>quorate-test-support</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.quorate</groupId>
+          <artifactId>quorate-test-postgres</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>

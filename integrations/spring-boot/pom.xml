@@ -71,6 +71,11 @@
     </dependency>
     <dependency>
       <groupId>io.quorate</groupId>
+      <artifactId>quorate-backend-postgres</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
       <artifactId>quorate-testing</artifactId>
       <optional>true</optional>
     </dependency>
@@ -110,6 +115,11 @@
     </dependency>
     <dependency>
       <groupId>org.springframework</groupId>
+      <artifactId>spring-jdbc</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
       <artifactId>spring-test</artifactId>
       <optional>true</optional>
     </dependency>
@@ -129,6 +139,11 @@
       <optional>true</optional>
     </dependency>
 
+    <dependency>
+      <groupId>com.zaxxer</groupId>
+      <artifactId>HikariCP</artifactId>
+      <optional>true</optional>
+    </dependency>
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
@@ -235,6 +250,11 @@
                 </additionalClasspathDependency>
                 <additionalClasspathDependency>
                   <groupId>org.springframework.boot</groupId>
+                  <artifactId>spring-boot-jdbc</artifactId>
+                  <version>${spring-boot.version}</version>
+                </additionalClasspathDependency>
+                <additionalClasspathDependency>
+                  <groupId>org.springframework.boot</groupId>
                   <artifactId>spring-boot-starter-validation</artifactId>
                   <version>${spring-boot.version}</version>
                   <exclusions>
@@ -301,6 +321,11 @@
         <dependency>
           <groupId>io.quorate</groupId>
           <artifactId>quorate-test-support</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.quorate</groupId>
+          <artifactId>quorate-test-postgres</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>

@@ -31,6 +31,17 @@
     </dependency>
     <dependency>
       <groupId>io.quorate</groupId>
+      <artifactId>quorate-backend-postgres</artifactId>
+    </dependency>
+    <dependency>
+      <!-- The database of the sample for fencing tokens, if it is not given one. -->
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
+      <version>2.4.240</version>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
       <artifactId>quorate-backend-remote</artifactId>
     </dependency>
     <dependency>
@@ -73,6 +84,11 @@
         <dependency>
           <groupId>io.quorate</groupId>
           <artifactId>quorate-test-support</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.quorate</groupId>
+          <artifactId>quorate-test-postgres</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>

@@ -1,5 +1,6 @@
 package io.quorate.cli;
 
+import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.QuorateException;
 import io.quorate.breaker.CircuitBreaker.ManualOverride.Mode;
@@ -85,8 +86,17 @@ public final class QuorateCommand implements Runnable {
             paramLabel = "URI",
             defaultValue = "${env:QUORATE_URI}",
             description =
-                    "The backend, such as zookeeper://host1:2181,host2:2181/shop. The default is the environment variable QUORATE_URI.")
+                    "The backend, such as postgresql://app@host/shop or zookeeper://host1:2181,host2:2181/shop. The default is the environment variable QUORATE_URI.")
     private @Nullable String uri;
+
+    @Option(
+            names = "--namespace",
+            scope = ScopeType.INHERIT,
+            paramLabel = "KEY",
+            defaultValue = "${env:QUORATE_NAMESPACE:-/}",
+            description =
+                    "The namespace of the application, if it has one. The default is the environment variable QUORATE_NAMESPACE.")
+    private String namespace = "/";
 
     @Option(
             names = "--owner",
@@ -198,11 +208,12 @@ public final class QuorateCommand implements Runnable {
     Quorate open() throws InterruptedException {
         if (uri == null || uri.isEmpty()) {
             throw new IllegalArgumentException(
-                    "name the backend with --uri or in QUORATE_URI, for example zookeeper://localhost:2181/shop");
+                    "name the backend with --uri or in QUORATE_URI, for example postgresql://app@localhost/shop or zookeeper://localhost:2181/shop");
         }
         return opener.open(
                 Quorate.builder()
                         .ownerName(owner == null ? defaultOwner() : owner)
+                        .namespace(Key.of(namespace))
                         .sessionTimeout(sessionTimeout),
                 uri);
     }

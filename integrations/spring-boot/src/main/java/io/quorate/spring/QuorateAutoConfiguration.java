@@ -10,6 +10,7 @@ import jakarta.validation.Validator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.LazyInitializationExcludeFilter;
@@ -32,6 +33,8 @@ import org.springframework.core.env.Environment;
  */
 @AutoConfiguration(
         afterName = {
+            "org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration",
+            "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration",
             "org.springframework.boot.actuate.autoconfigure.metrics.CompositeMeterRegistryAutoConfiguration",
             "org.springframework.boot.micrometer.metrics.autoconfigure.CompositeMeterRegistryAutoConfiguration",
             "org.springframework.boot.autoconfigure.validation.ValidationAutoConfiguration",
@@ -41,6 +44,7 @@ import org.springframework.core.env.Environment;
 @EnableConfigurationProperties(QuorateProperties.class)
 @Import({
     MemberConfiguration.class,
+    PostgresConfiguration.class,
     MetricsConfiguration.OfClient.class,
     MetricsConfiguration.OfMember.class,
     HealthOfBoot3.class,
@@ -63,7 +67,8 @@ public final class QuorateAutoConfiguration {
         if (uri == null || uri.isBlank()) {
             throw new StartException(
                     "Quorate does not know its backend: the property quorate.uri is missing.",
-                    "Set quorate.uri, for example to zookeeper://host1:2181,host2:2181/shop, or set quorate.member.config if the instances of this application"
+                    "To use the application's PostgreSQL, add io.quorate:quorate-backend-postgres and define one DataSource, or mark one as primary."
+                            + " Otherwise set quorate.uri, for example to zookeeper://host1:2181,host2:2181/shop, or set quorate.member.config if the instances of this application"
                             + " are their own quorum. For a single instance and for tests, quorate.uri=embedded: is enough."
                             + " To switch Quorate off, set quorate.enabled=false.",
                     null);
@@ -90,10 +95,17 @@ public final class QuorateAutoConfiguration {
             Backend backend,
             QuorateProperties properties,
             Environment environment,
+            BeanFactory beans,
             ObjectProvider<QuorateBuilderCustomizer> customizers,
             ObjectProvider<QuorateListener> listeners,
             ObjectProvider<LoggingSystem> logging)
             throws InterruptedException {
+        if (properties.postgres().isSet() && !beans.containsBean(PostgresConfiguration.BACKEND)) {
+            throw new StartException(
+                    "A property below quorate.postgres is set, but Quorate does not use the application's data source.",
+                    "Remove quorate.postgres.*. A postgresql:// URI takes these settings as parameters.",
+                    null);
+        }
         String name = properties.ownerName();
         Quorate.Builder builder = Quorate.builder()
                 .ownerName(name == null ? OwnerName.of(environment) : name)

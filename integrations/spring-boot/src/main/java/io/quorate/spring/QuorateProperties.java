@@ -13,6 +13,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param uri URI of the backend, such as "zookeeper://host1:2181,host2:2181/shop". With "embedded:", locks exclude only
  *     the threads of this instance.
  * @param member Member of an embedded quorum, which this instance runs instead of using quorate.uri.
+ * @param postgres Backend on the data source of the application, which is used if quorate.uri is not set.
  * @param start Whether the start of the application waits for the backend.
  * @param namespace Key below which all keys of this application live, such as "/shop". By default there is none.
  * @param sessionTimeout Time without a sign of life after which the backend frees what this instance holds.
@@ -27,6 +28,7 @@ record QuorateProperties(
         @DefaultValue("true") boolean enabled,
         @Nullable String uri,
         @DefaultValue Member member,
+        @DefaultValue Postgres postgres,
         @DefaultValue("wait") Start start,
         @Nullable String namespace,
         @DefaultValue("15s") Duration sessionTimeout,
@@ -41,6 +43,24 @@ record QuorateProperties(
      * @param startTimeout Time that the start of the application waits for a quorum of members.
      */
     record Member(@Nullable Path config, @DefaultValue("5m") Duration startTimeout) {}
+
+    /**
+     * The backend on the data source of the application.
+     *
+     * @param schema Schema that has the tables of Quorate and nothing else.
+     * @param createSchema Whether to create the tables if they are missing.
+     * @param losslessFailover Whether a failover of the database never loses a commit. If so, writes continue at once
+     *     after it.
+     */
+    record Postgres(
+            @DefaultValue("quorate") String schema,
+            @DefaultValue("true") boolean createSchema,
+            @DefaultValue("false") boolean losslessFailover) {
+
+        boolean isSet() {
+            return !equals(new Postgres("quorate", true, false));
+        }
+    }
 
     /** Whether the start of the application waits for the backend. */
     enum Start {

@@ -18,15 +18,15 @@ final class StartFailureAnalyzer implements FailureAnalyzer {
             if (cause instanceof BackendUnavailableException) {
                 return new FailureAnalysis(
                         "Quorate cannot use its backend: " + cause.getMessage(),
-                        "Start the backend, or correct its address in quorate.uri or in your bean of type Backend."
+                        "If the description says what to do, do that. Otherwise start the backend, or correct its address in quorate.uri, in spring.datasource.url or in your bean of type Backend."
                                 + " To start the application without it, set quorate.start=lazily.",
                         cause);
             }
             if (cause instanceof AccessDeniedException) {
                 return new FailureAnalysis(
                         "The backend of Quorate refused this application: " + cause.getMessage(),
-                        "Correct the access rights in the backend, or the credentials. quorate.uri cannot contain them: define a bean of type Backend,"
-                                + " for ZooKeeper with ZooKeeperOptions.Builder.authentication.",
+                        "Correct the access rights in the backend, or the credentials. quorate.uri cannot contain a password: for PostgreSQL set spring.datasource.password or PGPASSWORD,"
+                                + " and for ZooKeeper define a bean of type Backend with ZooKeeperOptions.Builder.authentication.",
                         cause);
             }
         }

@@ -9,6 +9,8 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
             // For a sample of the port for unmodified ZooKeeper clients.
             "org.apache.curator..",
             "io.quorate..",
+            "javax.sql",
+            "org.postgresql.ds",
             "org.slf4j",
             "org.jspecify.annotations",
             "org.apache.zookeeper.server.embedded",

@@ -72,7 +72,7 @@ final class BadArgumentTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> sample.run(new String[] {"etcd://localhost:2379"}))
                 .withMessageContaining("'etcd'")
-                .withMessageContaining("present: embedded, zookeeper");
+                .withMessageContaining("present: embedded, postgres, postgresql, zookeeper");
     }
 
     @ParameterizedTest

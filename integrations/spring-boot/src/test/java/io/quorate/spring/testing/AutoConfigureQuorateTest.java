@@ -27,7 +27,12 @@ final class AutoConfigureQuorateTest {
 
     /** The application under test. */
     @Configuration(proxyBeanMethods = false)
-    @EnableAutoConfiguration
+    @EnableAutoConfiguration(
+            // Only other tests have a database. The class moved in Spring Boot 4.
+            excludeName = {
+                "org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration",
+                "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration"
+            })
     static class Shop {
 
         @Bean

@@ -1,0 +1,240 @@
+package io.quorate.benchmarks;
+
+import static java.util.Objects.requireNonNull;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.quorate.benchmarks.PostgresSubject.Locks;
+import io.quorate.support.postgres.PgBouncer;
+import io.quorate.support.postgres.PostgresServer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
+
+/** Compares locks on one PostgreSQL server with durable commits, and measures its tables under a million cycles. */
+public final class PostgresLocks {
+
+    private static final int ROUNDS = 5;
+    private static final double SECONDS = 2;
+    private static final double WARM_UP_SECONDS = 10;
+    private static final int THREADS = 8;
+    private static final int HANDOVERS = 100;
+    private static final int MILLION = 1_000_000;
+    private static final String SIZE = "select sum(pg_total_relation_size(oid)) from pg_class"
+            + " where relnamespace = 'quorate'::regnamespace and relkind = 'r'";
+
+    /** A run of cycles, with the server's cost for each of them. */
+    private record Run(Figure figure, double serverMillis, double logBytes) {}
+
+    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+
+    // PostgreSQL's defaults, where the server for tests differs from them.
+    private final PostgresServer server = PostgresServer.start(
+            "fsync = on",
+            "shared_buffers = 128MB",
+            "wal_writer_delay = 200ms",
+            "max_wal_size = 1GB",
+            "min_wal_size = 80MB",
+            "max_connections = 300");
+
+    private PostgresLocks() {}
+
+    /** Takes {@code postgres} and then nothing or {@code million}, and writes its block of the page. */
+    public static void main(String[] arguments) throws Exception {
+        boolean isMillion = List.of(arguments).contains("million");
+        PostgresLocks benchmark = new PostgresLocks();
+        try {
+            List<String> lines = new ArrayList<>(List.of(
+                    "`.ci/bench " + String.join(" ", arguments) + "` on " + LocalDate.now(ZoneOffset.UTC)
+                            + ", PostgreSQL "
+                            + benchmark.server.query("show server_version").split(" ", -1)[0] + ":",
+                    ""));
+            lines.addAll(isMillion ? benchmark.million() : benchmark.compare());
+            lines.forEach(System.out::println);
+            new Page(Path.of("docs/benchmarks.md")).replace(isMillion ? "postgres-million" : "postgres", lines);
+        } finally {
+            for (AutoCloseable resource : benchmark.resources) {
+                resource.close();
+            }
+            benchmark.server.close();
+        }
+    }
+
+    private Locks open(PostgresSubject subject, int port, int connections) throws InterruptedException {
+        HikariDataSource pool = new HikariDataSource();
+        pool.setDataSource(PostgresServer.dataSource(port, PostgresServer.DATABASE, PostgresServer.USER));
+        pool.setMaximumPoolSize(connections);
+        resources.push(pool);
+        return subject.open(pool, resources);
+    }
+
+    private List<String> compare() throws Exception {
+        server.query(PostgresSubject.TABLES);
+        Map<PostgresSubject, List<Locks>> clients = new EnumMap<>(PostgresSubject.class);
+        for (PostgresSubject subject : PostgresSubject.values()) {
+            List<Locks> all = new ArrayList<>();
+            for (int i = 0; i < THREADS; i++) {
+                all.add(open(subject, server.port(), i == 0 ? 10 : 2));
+            }
+            clients.put(subject, all);
+            cycles(all, THREADS, WARM_UP_SECONDS);
+            cycles(all.subList(0, 1), THREADS, WARM_UP_SECONDS);
+        }
+
+        Map<PostgresSubject, List<Run>> single = rounds(clients, 1, 1);
+        List<List<String>> lines = new ArrayList<>();
+        lines.add(rates("1 thread, cycles/s", single));
+        lines.add(rates("8 threads of one client, 8 locks, cycles/s", rounds(clients, 1, THREADS)));
+        lines.add(rates("8 clients, 8 locks, cycles/s", rounds(clients, THREADS, THREADS)));
+        lines.add(line(
+                "server CPU per cycle, 1 thread, ms",
+                subject -> format("%.2f", median(single, subject, Run::serverMillis))));
+        lines.add(line(
+                "log bytes per cycle, 1 thread", subject -> format("%,.0f", median(single, subject, Run::logBytes))));
+        lines.add(List.of(
+                "hand-over: median / 90th percentile, ms",
+                handovers(requireNonNull(clients.get(PostgresSubject.QUORATE))),
+                "does not wait",
+                handovers(requireNonNull(clients.get(PostgresSubject.REGISTRY)))));
+        if (PgBouncer.isInstalled()) {
+            PgBouncer pooler = new PgBouncer(server);
+            resources.push(pooler);
+            List<Locks> pooled = List.of(
+                    open(PostgresSubject.QUORATE, pooler.port(), 2), open(PostgresSubject.QUORATE, pooler.port(), 2));
+            lines.add(List.of("… polling behind PgBouncer", handovers(pooled), "–", "–"));
+        }
+        return Table.of(line("", PostgresSubject::title), lines);
+    }
+
+    /** Runs the subjects alternately, so that all meet the same noise. */
+    private Map<PostgresSubject, List<Run>> rounds(Map<PostgresSubject, List<Locks>> clients, int used, int threads)
+            throws Exception {
+        Map<PostgresSubject, List<Run>> runs = new EnumMap<>(PostgresSubject.class);
+        for (int round = 0; round < ROUNDS; round++) {
+            for (Map.Entry<PostgresSubject, List<Locks>> subject : clients.entrySet()) {
+                runs.computeIfAbsent(subject.getKey(), key -> new ArrayList<>())
+                        .add(cycles(subject.getValue().subList(0, used), threads, SECONDS));
+            }
+        }
+        return runs;
+    }
+
+    private Run cycles(List<Locks> clients, int threads, double seconds) throws Exception {
+        long logBefore = logPosition();
+        Duration cpuBefore = server.processorTime();
+        LongAdder cycles = new LongAdder();
+        Figure figure = Load.onThreads(threads, seconds, thread -> () -> {
+            clients.get(thread % clients.size()).acquire("lock-" + thread).run();
+            cycles.increment();
+            return true;
+        });
+        Duration cpu = server.processorTime().minus(cpuBefore);
+        return new Run(
+                figure, cpu.toNanos() / 1e6 / cycles.doubleValue(), (logPosition() - logBefore) / cycles.doubleValue());
+    }
+
+    private long logPosition() {
+        return Long.parseLong(server.query("select pg_current_wal_lsn() - '0/0'"));
+    }
+
+    /** Measures from the beginning of a release until a waiting client has the lock. */
+    private static String handovers(List<Locks> clients) throws Exception {
+        ExecutorService waiter = Executors.newSingleThreadExecutor();
+        Random random = new Random(1);
+        double[] millis = new double[HANDOVERS];
+        try {
+            for (int i = 0; i < HANDOVERS; i++) {
+                Runnable release = clients.get(0).acquire("contended");
+                Future<Long> granted = waiter.submit(() -> {
+                    Runnable next = clients.get(1).acquire("contended");
+                    long nanos = System.nanoTime();
+                    next.run();
+                    return nanos;
+                });
+                // A whole polling interval of the peers, so that a release meets each phase of it.
+                TimeUnit.MILLISECONDS.sleep(30L + random.nextInt(100));
+                long releasedNanos = System.nanoTime();
+                release.run();
+                millis[i] = (granted.get() - releasedNanos) / 1e6;
+            }
+        } finally {
+            waiter.shutdown();
+        }
+        Arrays.sort(millis);
+        return format("%.1f / %.1f", millis[HANDOVERS / 2], millis[HANDOVERS * 9 / 10]);
+    }
+
+    /** Two clients with 50 threads each. Most locks are used once, and every 200th cycle competes for one lock. */
+    private List<String> million() throws Exception {
+        List<Locks> clients = List.of(
+                open(PostgresSubject.QUORATE, server.port(), 2), open(PostgresSubject.QUORATE, server.port(), 2));
+        AtomicInteger cycles = new AtomicInteger();
+        List<List<String>> lines = new ArrayList<>();
+        long beganNanos = System.nanoTime();
+        long largest = 0;
+        while (lines.size() < 5) {
+            Load.onThreads(100, SECONDS, thread -> () -> {
+                int cycle = cycles.incrementAndGet();
+                clients.get(thread % 2)
+                        .acquire(cycle % 200 == 0 ? "shared" : "orders/" + cycle)
+                        .run();
+                return true;
+            });
+            largest = Math.max(largest, Long.parseLong(server.query(SIZE)));
+            if (cycles.get() >= (lines.size() + 1) * (MILLION / 5)) {
+                lines.add(List.of(
+                        format("%,d", cycles.get()),
+                        format("%.0f", (System.nanoTime() - beganNanos) / 1e9),
+                        format("%.1f", largest / 1048576.0)));
+                System.out.println(lines.get(lines.size() - 1));
+            }
+        }
+        return Table.of(List.of("cycles", "seconds", "largest size of tables and indexes so far, MiB"), lines);
+    }
+
+    private static List<String> rates(String title, Map<PostgresSubject, List<Run>> runs) {
+        return line(
+                title,
+                subject -> format(
+                        "%,.0f (%.2f / %.2f)",
+                        median(runs, subject, run -> run.figure().value()),
+                        median(runs, subject, run -> run.figure().median()),
+                        median(runs, subject, run -> run.figure().high())));
+    }
+
+    private static List<String> line(String title, Function<PostgresSubject, String> cell) {
+        return Stream.concat(
+                        Stream.of(title), Stream.of(PostgresSubject.values()).map(cell))
+                .toList();
+    }
+
+    private static double median(
+            Map<PostgresSubject, List<Run>> runs, PostgresSubject subject, ToDoubleFunction<Run> figure) {
+        return requireNonNull(runs.get(subject)).stream()
+                .mapToDouble(figure)
+                .sorted()
+                .toArray()[ROUNDS / 2];
+    }
+
+    private static String format(String pattern, Object... values) {
+        return String.format(Locale.ROOT, pattern, values);
+    }
+}

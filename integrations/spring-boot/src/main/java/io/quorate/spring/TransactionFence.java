@@ -1,0 +1,134 @@
+package io.quorate.spring;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.OwnershipLostException;
+import io.quorate.lease.Lease;
+import io.quorate.postgres.PostgresFence;
+import java.sql.Connection;
+import java.sql.SQLException;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.UncategorizedSQLException;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
+import org.springframework.transaction.IllegalTransactionStateException;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/**
+ * Protects the current Spring transaction with a lease: the transaction commits before the next holder gets the lease,
+ * or not at all. See {@link PostgresFence}.
+ *
+ * <p>The starter has a bean of this type if the application has a data source and {@code quorate-backend-postgres}.
+ * Thread-safe.
+ */
+public final class TransactionFence {
+
+    private final PostgresFence fence;
+    private final DataSource dataSource;
+
+    /**
+     * Creates a fence for the transactions on a data source. Declare one as a bean to use
+     * {@link PostgresFence#withIdleTimeout}.
+     */
+    public TransactionFence(PostgresFence fence, DataSource dataSource) {
+        this.fence = requireNonNull(fence, "fence");
+        // Transaction managers bind their connections to the data source behind this proxy.
+        this.dataSource = requireNonNull(
+                dataSource instanceof TransactionAwareDataSourceProxy proxy ? proxy.getTargetDataSource() : dataSource,
+                "dataSource");
+    }
+
+    /**
+     * Protects the transaction of the calling thread. Acquire the lease before the transaction begins, and release it
+     * after the transaction has ended.
+     *
+     * <p>If the lease ends later, the transaction is rolled back, and its commit throws {@link OwnershipLostException}.
+     * If the lease ends while the commit is under way, the commit throws one of Spring's exceptions instead, which
+     * {@link PostgresFence#isRefusal} recognizes. Above {@code READ COMMITTED}, that is a serialization failure.
+     *
+     * @throws OwnershipLostException if the lease has ended
+     * @throws IllegalStateException if the thread has no transaction on the data source, or a read-only one
+     */
+    public void protect(Lease lease) {
+        requireNonNull(lease, "lease");
+        if (!hasTransaction()) {
+            throw new IllegalStateException("there is no transaction to protect; call this in a @Transactional method"
+                    + " of another bean, or in a TransactionTemplate, on the data source of Quorate");
+        }
+        if (TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
+            throw new IllegalStateException("a read-only transaction needs no fence; remove the call or readOnly");
+        }
+        FinalCheck finalCheck = new FinalCheck(lease);
+        TransactionSynchronizationManager.registerSynchronization(finalCheck);
+        finalCheck.run();
+    }
+
+    /** Returns whether a transaction manager will commit the connection that this thread has of the data source. */
+    private boolean hasTransaction() {
+        if (!TransactionSynchronizationManager.isActualTransactionActive()
+                || !(TransactionSynchronizationManager.getResource(dataSource) instanceof ConnectionHolder holder)) {
+            return false;
+        }
+        if (!holder.isSynchronizedWithTransaction()) {
+            // Only the manager of JPA or Hibernate binds a connection in this way.
+            return true;
+        }
+        // A query during a transaction on another data source also binds a connection. Only a manager can tell.
+        TransactionTemplate joining = new TransactionTemplate(new DataSourceTransactionManager(dataSource));
+        joining.setPropagationBehavior(TransactionDefinition.PROPAGATION_MANDATORY);
+        try {
+            joining.executeWithoutResult(status -> {});
+            return true;
+        } catch (IllegalTransactionStateException none) {
+            return false;
+        }
+    }
+
+    /**
+     * Protects the transaction again just before its commit, because Spring cannot translate a refusal inside the
+     * commit. That also renews a protection that the rollback of a nested transaction has taken back.
+     */
+    private final class FinalCheck implements TransactionSynchronization {
+        private final Lease lease;
+        private @Nullable RuntimeException failure;
+
+        FinalCheck(Lease lease) {
+            this.lease = lease;
+        }
+
+        void run() {
+            try {
+                check(lease);
+            } catch (RuntimeException e) {
+                failure = e;
+                throw e;
+            }
+        }
+
+        @Override
+        public void beforeCommit(boolean readOnly) {
+            if (failure != null) {
+                // The caller has caught it. The driver would roll back and report a successful commit.
+                throw failure;
+            }
+            run();
+        }
+    }
+
+    private void check(Lease lease) {
+        Connection connection = DataSourceUtils.getConnection(dataSource);
+        try {
+            fence.protect(connection, lease);
+        } catch (SQLException e) {
+            throw new UncategorizedSQLException("protecting the transaction with a lease", null, e);
+        } finally {
+            DataSourceUtils.releaseConnection(connection, dataSource);
+        }
+    }
+}
