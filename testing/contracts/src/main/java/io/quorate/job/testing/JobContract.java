@@ -172,6 +172,10 @@ public abstract class JobContract extends RecipeContract {
         setClocks(dueAt);
         eventually(() -> log.size() > before, "the job runs");
         assertThat(log.last().run.dueAt()).isEqualTo(dueAt);
+        // Otherwise the state before this run would pass for idle, and the next due time could pass during the run.
+        eventually(
+                () -> current().runs().stream().anyMatch(run -> run.dueAt().equals(dueAt)),
+                "the watcher shows the run");
     }
 
     List<Run> runs(Outcome outcome) {
