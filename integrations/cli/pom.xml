@@ -16,6 +16,8 @@
 
   <properties>
     <picocli.version>4.7.7</picocli.version>
+    <!-- ZooKeeper's classes carry annotations of a library that they do not bring. -->
+    <lint>all,-classfile</lint>
   </properties>
 
   <dependencies>

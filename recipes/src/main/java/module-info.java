@@ -23,6 +23,7 @@ module io.quorate.recipes {
             io.quorate.testing,
             io.quorate.inspector,
             io.quorate.spring;
+    exports io.quorate.backup;
     exports io.quorate.barrier;
     exports io.quorate.breaker;
     exports io.quorate.config;

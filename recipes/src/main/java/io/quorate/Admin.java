@@ -3,6 +3,12 @@ package io.quorate;
 import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.backup.BackupOptions;
+import io.quorate.backup.BackupSummary;
+import io.quorate.backup.Backups;
+import io.quorate.backup.DamagedBackupException;
+import io.quorate.backup.RestoreResult;
+import io.quorate.backup.TransferRefusedException;
 import io.quorate.barrier.DistributedBarrier;
 import io.quorate.barrier.DistributedCountDownLatch;
 import io.quorate.breaker.BreakerSnapshot;
@@ -26,11 +32,14 @@ import io.quorate.queue.TaskQueue;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.shard.ShardMap;
 import io.quorate.shard.ShardOwner;
+import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.OpenSession;
 import io.quorate.value.AtomicValue;
 import io.quorate.value.DistributedAtomicLong;
 import io.quorate.value.IdGenerator;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
@@ -44,8 +53,9 @@ import java.util.concurrent.CompletableFuture;
  * The operations for operators and their tools: they list and watch all recipes, and take locks and sessions away from
  * their owners. {@link Quorate#admin()} returns the instance of a client. Safe for use by many threads.
  *
- * <p>No method blocks. A future completes on the callback executor, at the latest after the operation timeout, so you
- * may {@linkplain CompletableFuture#join() join} it outside a callback. If the time is over, a read fails with
+ * <p>The methods for backups and moves block the calling thread, and an interrupt stops them. No other method blocks. A
+ * future completes on the callback executor, at the latest after the operation timeout, so you may
+ * {@linkplain CompletableFuture#join() join} it outside a callback. If the time is over, a read fails with
  * {@link TimeoutExceededException}, and a change with {@link OutcomeUnknownException} because it may have happened.
  * Once the client is closed, futures fail with {@link SessionClosedException}.
  */
@@ -277,5 +287,113 @@ public final class Admin {
      */
     public Watcher<SortedMap<String, List<ConfigPublisher.Status.Instance>>> watchConfigInstances() {
         return ConfigPublisher.watchAllInstances(context);
+    }
+
+    /** Writes a backup with the default options, see {@link #backup(Path, BackupOptions)}. */
+    public BackupSummary backup(Path file) throws IOException, InterruptedException {
+        return backup(file, BackupOptions.defaults());
+    }
+
+    /**
+     * Writes the persistent entries of the client's namespace into a file, while other clients work. The entries are
+     * those of one revision. Sessions, and the locks and other entries that they own, are not in a backup.
+     *
+     * <p>The file contains the secrets of configurations, so only its owner may read it. It appears under its name when
+     * it is complete and durable. Until then its directory needs room for two such files.
+     *
+     * @throws TransferRefusedException if the file exists and its loss is not confirmed
+     * @throws QuorateException if the backend does not serve
+     */
+    public BackupSummary backup(Path file, BackupOptions options) throws IOException, InterruptedException {
+        return backups().backup(requireNonNull(file, "file"), requireNonNull(options, "options"));
+    }
+
+    /**
+     * Reads a whole backup file, and describes it.
+     *
+     * @throws DamagedBackupException if it is damaged or cut, or a newer release has written it
+     */
+    public static BackupSummary checkBackup(Path file) throws IOException, InterruptedException {
+        return Backups.check(requireNonNull(file, "file"));
+    }
+
+    /** Restores a backup with the default options, see {@link #restore(Path, BackupOptions)}. */
+    public RestoreResult restore(Path file) throws IOException, InterruptedException {
+        return restore(file, BackupOptions.defaults());
+    }
+
+    /**
+     * Writes a backup of any backend into the client's namespace, which must be empty. Each token and each id is
+     * afterwards larger than all that the backup's source has handed out, also after the backup. For that, this
+     * machine's clock must be right.
+     *
+     * <p>The sessions of all clients in the namespace end. New ones are refused until the restore is complete, which is
+     * no earlier than the {@linkplain BackupOptions.Builder#longestSessionTimeout longest session timeout}. If it fails
+     * or is killed, call it again with a client that was {@linkplain Quorate.Builder#openLazily(String) opened lazily}.
+     * The restore leaves a small note beside the file.
+     *
+     * @throws DamagedBackupException if the file is not intact; nothing was written
+     * @throws TransferRefusedException if the namespace is not empty, or a loss is not confirmed
+     * @throws QuorateException if the backend does not serve
+     */
+    public RestoreResult restore(Path file, BackupOptions options) throws IOException, InterruptedException {
+        return backups().restore(requireNonNull(file, "file"), requireNonNull(options, "options"));
+    }
+
+    /**
+     * Moves the client's namespace to the same namespace of another backend, which must be empty. Tokens and ids
+     * continue there above all earlier ones, and no acknowledged write is lost.
+     *
+     * <p>The sessions of all clients end, and the target opens when their leases have ended. The source keeps its
+     * entries, but refuses clients with {@link BackendUnavailableException.Reason#MOVED} and the new place. If the move
+     * fails, the source serves again. If it is killed, call it again or {@linkplain #cancelMove cancel} it, with a
+     * client that was {@linkplain Quorate.Builder#openLazily(String) opened lazily}.
+     *
+     * @param uri the target; the clients of the source learn it without its user and its parameters
+     * @throws IOException if the directory for temporary files has no room for two backups
+     * @throws TransferRefusedException if the target is not empty, or a loss is not confirmed
+     * @throws QuorateException if a backend does not serve
+     */
+    public RestoreResult move(String uri, BackupOptions options) throws IOException, InterruptedException {
+        return backups().move(requireNonNull(uri, "uri"), requireNonNull(options, "options"));
+    }
+
+    /**
+     * Moves the client's namespace as {@link #move(String, BackupOptions)} does, to a backend that stays the caller's
+     * to close.
+     *
+     * @param location describes the target to the clients of the source; must contain no secret
+     */
+    public RestoreResult move(Backend target, String location, BackupOptions options)
+            throws IOException, InterruptedException {
+        return backups()
+                .move(
+                        requireNonNull(target, "target"),
+                        requireNonNull(location, "location"),
+                        requireNonNull(options, "options"));
+    }
+
+    /**
+     * Lets clients use the namespace again after a move was killed. The target of that move stays closed.
+     *
+     * @return false if no move had begun
+     * @throws TransferRefusedException if the move has come so far that its target may serve clients
+     */
+    public boolean cancelMove() throws InterruptedException {
+        return backups().cancelMove();
+    }
+
+    private Backups backups() {
+        context.ensureOpen();
+        List<Key> queueRoots = List.of(
+                DistributedLock.ROOT,
+                DistributedReadWriteLock.ROOT,
+                DistributedSemaphore.ROOT,
+                LeaderElection.ROOT,
+                Membership.ROOT,
+                ScheduledJob.QUEUES);
+        Backups.Recipes recipes = new Backups.Recipes(
+                queueRoots, entry -> TaskQueue.portableValue(entry).or(() -> ConfigPublisher.portableValue(entry)));
+        return new Backups(context, requests.backend(), requests.sessionOptions(), recipes);
     }
 }

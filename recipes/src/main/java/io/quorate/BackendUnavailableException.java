@@ -22,7 +22,11 @@ public final class BackendUnavailableException extends QuorateException {
         /** The storage or the memory of the backend is nearly full. Free space, then retry. */
         STORAGE_FULL,
         /** All members show an older state than this session has seen, as after the restore of a backup. */
-        OLDER_STATE;
+        OLDER_STATE,
+        /** A restore or a move into the namespace is not complete. Retry later. */
+        RESTORING,
+        /** The data of the namespace is moving or has moved to another backend, which the message names. */
+        MOVED;
 
         /** Returns whether a failure, such as that of a future, is an unavailable backend with this reason. */
         public boolean isReasonOf(@Nullable Throwable failure) {

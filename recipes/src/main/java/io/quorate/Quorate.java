@@ -327,7 +327,7 @@ public final class Quorate implements RecipeHost, AutoCloseable {
 
     /**
      * Returns a generator of ids that are unique among all clients that use the same name on the same backend and
-     * namespace. After a move to another backend, use {@link IdGenerator#of} with a floor.
+     * namespace. {@link IdGenerator#of} takes a floor.
      */
     public IdGenerator idGenerator(String name) {
         return IdGenerator.of(this, name, 0);

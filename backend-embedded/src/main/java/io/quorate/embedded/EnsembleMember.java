@@ -1,7 +1,6 @@
 package io.quorate.embedded;
 
 import io.quorate.BackendUnavailableException;
-import io.quorate.embedded.log.EnsembleMismatchException;
 import io.quorate.embedded.member.DirectoryDisks;
 import io.quorate.embedded.member.EnsembleDirectory;
 import io.quorate.embedded.member.Member;
@@ -20,6 +19,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -73,6 +74,7 @@ public final class EnsembleMember implements AutoCloseable {
     private final TcpNetwork network;
     private final MemberManagement management = new MemberManagement();
     private final EnsembleChanges changes;
+    private final Optional<ScheduledBackups> backups;
     /**
      * Held while the member acquires or releases anything, so that a stop releases all that a concurrent start has
      * acquired.
@@ -92,7 +94,7 @@ public final class EnsembleMember implements AutoCloseable {
         this.incarnation =
                 (environment.wallMillis(id).getAsLong() << INCARNATION_SHIFT) | random.nextInt(1 << INCARNATION_SHIFT);
         this.addresses = new AddressBook(config.addresses());
-        this.supervisor = new MemberSupervisor(config, addresses, this::network);
+        this.supervisor = new MemberSupervisor(config, addresses, this::network, this::directory, this::backupAlert);
         this.directory = EnsembleDirectory.ofOneMember(
                 new DirectoryDisks(config.directory()), config.members().size(), cluster, () -> supervisor.beginsAsNew);
         this.host = new Host(
@@ -105,6 +107,10 @@ public final class EnsembleMember implements AutoCloseable {
                 environment,
                 random,
                 supervisor);
+        InstantSource clock =
+                () -> Instant.ofEpochMilli(environment.wallMillis(id).getAsLong());
+        this.backups = config.backups()
+                .map(schedule -> new ScheduledBackups(config, schedule, clock, host::newClient, supervisor::isServing));
         this.trust = new PeerTrust(config, random, environment.wallMillis(id));
         this.changes = new EnsembleChanges(
                 environment.loggers().getLogger(EnsembleMember.class.getName()),
@@ -131,6 +137,14 @@ public final class EnsembleMember implements AutoCloseable {
 
     private TcpNetwork network() {
         return network;
+    }
+
+    private EnsembleDirectory directory() {
+        return directory;
+    }
+
+    private Optional<String> backupAlert() {
+        return backups.flatMap(ScheduledBackups::alert);
     }
 
     /** Returns a member; it is not started, and nothing is read, created or opened before. */
@@ -225,6 +239,7 @@ public final class EnsembleMember implements AutoCloseable {
         host.setRemovalDelays(config.zooKeeperOptions().removalDelays());
         config.zooKeeperPort().ifPresent(wanted -> openZooKeeperPort("port " + wanted));
         config.zooKeeperTlsAddress().ifPresent(this::openZooKeeperPort);
+        backups.ifPresent(schedule -> schedule.start(unused));
         host.startLoop();
         if (unused && config.bootstrap()) {
             boolean mayBegin =
@@ -238,6 +253,8 @@ public final class EnsembleMember implements AutoCloseable {
                     "member {} finds its directory empty, and may not begin a cluster: it waits for a leader that"
                             + " has the data",
                     config.id());
+        } else {
+            network.askForGenerations();
         }
         host.startMembers(incarnation);
     }
@@ -311,14 +328,10 @@ public final class EnsembleMember implements AutoCloseable {
 
     private boolean openDirectory() {
         try {
-            UUID found = directory.open();
-            UUID wanted = clusterId(config.cluster());
-            if (!found.equals(wanted)) {
-                throw new EnsembleMismatchException(config.directory()
-                        + " belongs to cluster " + found + ", and not to " + wanted + ", which is \"" + config.cluster()
-                        + "\"; configure the name that it was made with, or choose another directory");
-            }
+            UUID unused = directory.open();
+            directory.checkBelongsTo(clusterId(config.cluster()), config.cluster());
             directory.checkHoldsOnly(config.id());
+            addresses.generation().set(directory.generation());
             return directory.isUnused(config.id());
         } catch (IOException | RuntimeException e) {
             throw DataDirectoryException.translate(e);
@@ -339,6 +352,7 @@ public final class EnsembleMember implements AutoCloseable {
         }
         lifecycle.lock();
         try {
+            backups.ifPresent(running -> running.stop(config.startTimeout()));
             PortServer clients = zooKeeperPort;
             if (clients != null) {
                 clients.close();
@@ -423,7 +437,7 @@ public final class EnsembleMember implements AutoCloseable {
      * returns the present value.
      */
     public EnsembleMemberMXBean metrics() {
-        return new MemberAttributes(config, supervisor, network);
+        return new MemberAttributes(config, supervisor, network, () -> backups.flatMap(ScheduledBackups::age));
     }
 
     // ---- the members of the ensemble

@@ -87,4 +87,10 @@ public interface EnsembleMemberMXBean {
 
     /** Returns why the member has failed, or an empty text. */
     String getFailure();
+
+    /**
+     * Returns the age of the member's newest {@linkplain BackupSchedule scheduled backup} in seconds; -1 if it has
+     * none.
+     */
+    long getBackupAgeSeconds();
 }

@@ -4,10 +4,13 @@ import io.quorate.embedded.transport.TcpNetwork;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /** The attributes of a member over JMX. Thread-safe. */
-record MemberAttributes(MemberOptions config, MemberSupervisor membership, TcpNetwork network)
+record MemberAttributes(
+        MemberOptions config, MemberSupervisor membership, TcpNetwork network, Supplier<Optional<Duration>> backupAge)
         implements EnsembleMemberMXBean {
 
     private static final MemberStatus.Disk NO_DISK = new MemberStatus.Disk(0, 0, Duration.ZERO, Duration.ZERO);
@@ -119,6 +122,11 @@ record MemberAttributes(MemberOptions config, MemberSupervisor membership, TcpNe
     @Override
     public double getDiskLongestMillis() {
         return disk().longest().toNanos() / 1e6;
+    }
+
+    @Override
+    public long getBackupAgeSeconds() {
+        return backupAge.get().map(Duration::toSeconds).orElse(-1L);
     }
 
     @Override

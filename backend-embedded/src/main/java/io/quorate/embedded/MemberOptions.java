@@ -42,6 +42,7 @@ public final class MemberOptions {
     private final Optional<String> zooKeeperTlsAddress;
     private final ZooKeeperPortOptions zooKeeperOptions;
 
+    private final Optional<BackupSchedule> backups;
     private final EnsembleOptions common;
 
     private MemberOptions(Builder from) {
@@ -56,6 +57,7 @@ public final class MemberOptions {
         this.zooKeeperPort = from.zooKeeperPort;
         this.zooKeeperTlsAddress = from.zooKeeperTlsAddress;
         this.zooKeeperOptions = Objects.requireNonNull(from.zooKeeperOptions, "zooKeeperOptions");
+        this.backups = from.backups;
         this.common = from.common
                 .members(Math.min(members.size(), ZabConfig.MAX_VOTERS))
                 .directory(directory)
@@ -69,6 +71,13 @@ public final class MemberOptions {
                 !bootstrap || id <= ZabConfig.MAX_VOTERS,
                 "member " + id + " cannot begin a new cluster: remove bootstrap, or choose an id up to "
                         + ZabConfig.MAX_VOTERS);
+        backups.ifPresent(schedule -> check(
+                !schedule.directory()
+                        .toAbsolutePath()
+                        .normalize()
+                        .startsWith(directory.toAbsolutePath().normalize()),
+                "backups in " + schedule.directory() + " would be lost with the data; choose a directory outside of "
+                        + directory));
         bind.ifPresent(PeerAddress::parse);
         zooKeeperPort.ifPresent(port ->
                 check(port >= 0 && port <= MAX_PORT, "zooKeeperPort must be 0 to " + MAX_PORT + ", not " + port));
@@ -109,6 +118,7 @@ public final class MemberOptions {
         builder.zooKeeperPort = zooKeeperPort;
         builder.zooKeeperTlsAddress = zooKeeperTlsAddress;
         builder.zooKeeperOptions = zooKeeperOptions;
+        builder.backups = backups;
         return builder;
     }
 
@@ -165,6 +175,11 @@ public final class MemberOptions {
     /** Returns the value of {@link Builder#zooKeeperOptions}. */
     public ZooKeeperPortOptions zooKeeperOptions() {
         return zooKeeperOptions;
+    }
+
+    /** Returns the value of {@link Builder#backups}. */
+    public Optional<BackupSchedule> backups() {
+        return backups;
     }
 
     /** Returns the value of {@link Builder#electionTimeout}. */
@@ -246,7 +261,7 @@ public final class MemberOptions {
                 + ", directory=" + directory + ", bootstrap=" + bootstrap + ", security=" + security
                 + ", allowInsecureNetwork=" + allowInsecureNetwork + ", zooKeeperPort=" + zooKeeperPort
                 + ", zooKeeperTlsAddress=" + zooKeeperTlsAddress + ", zooKeeperOptions=" + zooKeeperOptions
-                + ", electionTimeout=" + electionTimeout()
+                + ", backups=" + backups + ", electionTimeout=" + electionTimeout()
                 + ", connectionTimeout=" + connectionTimeout() + ", startTimeout=" + startTimeout()
                 + ", snapshotRecords=" + snapshotRecords() + ", snapshotBytes=" + snapshotBytes() + "]";
     }
@@ -265,6 +280,7 @@ public final class MemberOptions {
         private OptionalInt zooKeeperPort = OptionalInt.empty();
         private Optional<String> zooKeeperTlsAddress = Optional.empty();
         private ZooKeeperPortOptions zooKeeperOptions = ZooKeeperPortOptions.defaults();
+        private Optional<BackupSchedule> backups = Optional.empty();
         private final EnsembleOptions.Builder common;
 
         private Builder(
@@ -367,6 +383,12 @@ public final class MemberOptions {
         /** Sets the options of the port that {@link #zooKeeperPort} or {@link #zooKeeperTlsAddress} opens. */
         public Builder zooKeeperOptions(ZooKeeperPortOptions value) {
             this.zooKeeperOptions = value;
+            return this;
+        }
+
+        /** Lets the member write backups of all namespaces while it serves. By default it writes none. */
+        public Builder backups(BackupSchedule value) {
+            this.backups = Optional.of(value);
             return this;
         }
 

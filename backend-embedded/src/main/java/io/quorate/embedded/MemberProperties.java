@@ -56,6 +56,9 @@ final class MemberProperties {
             "zookeeper.container.removal.delay",
             "zookeeper.unused.container.lifetime",
             "zookeeper.ttl.removal.delay",
+            "backup.directory",
+            "backup.interval",
+            "backup.keep",
             "election.timeout",
             "connection.timeout",
             "start.timeout",
@@ -122,8 +125,20 @@ final class MemberProperties {
         address("bind").ifPresent(options::bind);
         address("zookeeper.tls.address").ifPresent(options::zooKeeperTlsAddress);
         options.zooKeeperOptions(zooKeeperOptions());
+        readBackups(options);
         refuse(key -> true);
         return build(options);
+    }
+
+    private void readBackups(MemberOptions.Builder options) {
+        if (values.keySet().stream().noneMatch(key -> key.startsWith("backup."))) {
+            return;
+        }
+        BackupSchedule hourly = BackupSchedule.hourly(path("backup.directory", required("backup.directory")));
+        int keep = (int) number("backup.keep", hourly.keep(), 1, BackupSchedule.MAX_KEPT);
+        MemberOptions unused = build(options.backups(new BackupSchedule(hourly.directory(), hourly.interval(), keep)));
+        readDuration(
+                "backup.interval", interval -> options.backups(new BackupSchedule(hourly.directory(), interval, keep)));
     }
 
     private ZooKeeperPortOptions zooKeeperOptions() {

@@ -1,5 +1,6 @@
 package io.quorate.embedded;
 
+import io.quorate.embedded.member.EnsembleDirectory;
 import io.quorate.embedded.member.Lifecycle;
 import io.quorate.embedded.member.Member;
 import io.quorate.embedded.transport.AddressBook;
@@ -9,6 +10,7 @@ import io.quorate.embedded.zab.MemberList;
 import io.quorate.embedded.zab.ZabConfig;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.BackendView;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -52,9 +54,11 @@ final class MemberSupervisor extends Host.Supervisor {
     private final MemberOptions config;
     private final AddressBook addresses;
     private final Supplier<TcpNetwork> network;
+    private final Supplier<EnsembleDirectory> directory;
+    private final Supplier<Optional<String>> backupAlert;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition servingChanged = lock.newCondition();
-    private boolean serving;
+    private volatile boolean serving;
     private boolean over;
     private int leaderlessTicks;
     private List<String> mistakes = List.of();
@@ -76,7 +80,14 @@ final class MemberSupervisor extends Host.Supervisor {
      *
      * @param network connects the member to the others; not called by this constructor
      */
-    MemberSupervisor(MemberOptions config, AddressBook addresses, Supplier<TcpNetwork> network) {
+    MemberSupervisor(
+            MemberOptions config,
+            AddressBook addresses,
+            Supplier<TcpNetwork> network,
+            Supplier<EnsembleDirectory> directory,
+            Supplier<Optional<String>> backupAlert) {
+        this.directory = directory;
+        this.backupAlert = backupAlert;
         this.config = config;
         this.addresses = addresses;
         this.network = network;
@@ -94,7 +105,7 @@ final class MemberSupervisor extends Host.Supervisor {
     MemberStatus status() {
         MemberStatus present = known.status();
         for (Optional<String> alert :
-                List.of(network.get().alert(), network.get().expiringCertificates())) {
+                List.of(network.get().alert(), network.get().expiringCertificates(), backupAlert.get())) {
             present = alert.map(present::withAlert).orElse(present);
         }
         for (String alert : network.get().memberAlerts()) {
@@ -106,6 +117,10 @@ final class MemberSupervisor extends Host.Supervisor {
     /** Returns the member's recent state; its status lacks the alerts of the network. */
     Known known() {
         return known;
+    }
+
+    boolean isServing() {
+        return serving;
     }
 
     boolean awaitServing(long nanos) throws InterruptedException {
@@ -198,6 +213,9 @@ final class MemberSupervisor extends Host.Supervisor {
     boolean onRound(List<Member> running) {
         // There is one at most.
         running.forEach(member -> {
+            if (addresses.generation().isOutdated() && member.lifecycle() == Lifecycle.RUNNING) {
+                followRecovery(member);
+            }
             if (bootstrapStatus != BootstrapStatus.ESTABLISHED) {
                 bootstrapStatus = bootstrapStatusOf(member);
             }
@@ -209,6 +227,24 @@ final class MemberSupervisor extends Host.Supervisor {
             }
         });
         return true;
+    }
+
+    /** Lets an empty member join the recovered cluster, and halts one that has data from before the recovery. */
+    private void followRecovery(Member member) {
+        long newest = addresses.generation().newest();
+        try {
+            if (member.logEnd() > 0) {
+                member.halt(directory.get().whyOutdated());
+                directory.get().noteOutdated();
+                return;
+            }
+            directory.get().noteGeneration(newest);
+            addresses.generation().set(newest);
+            network.get().disconnectAll();
+            log.info("member {} joins the cluster that was recovered at revision {}", config.id(), newest);
+        } catch (IOException e) {
+            member.halt("member " + config.id() + " cannot note the recovery of the cluster in its directory: " + e);
+        }
     }
 
     /**

@@ -15,6 +15,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
     private static final Set<String> ALLOWED_PACKAGES = Set.of(
             "io.quorate",
             "io.quorate.spi..",
+            "io.quorate.backup",
             "io.quorate.internal",
             "io.quorate.embedded..",
             "javax.crypto..",
@@ -23,9 +24,12 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
             "javax.security.auth.x500",
             "org.slf4j..",
             "org.jspecify.annotations");
-    private static final Set<String> CLOCK_READERS =
-            Set.of("io.quorate.embedded.Host", "io.quorate.embedded.session.Environment");
+    private static final Set<String> CLOCK_READERS = Set.of(
+            "io.quorate.embedded.Host",
+            "io.quorate.embedded.session.Environment",
+            "io.quorate.embedded.ClusterRecovery");
     private static final Set<String> THREAD_OWNERS = Set.of(
+            "io.quorate.embedded.ScheduledBackups",
             "io.quorate.embedded.member.EnsembleLoop",
             "io.quorate.embedded.member.StorageThreads",
             "io.quorate.embedded.session.EventLoopThreads",
@@ -103,6 +107,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
 
     @Test
     void engineKnowsNoRecipe() {
-        check(ArchitectureRules.backendsKnowNoRecipe("io.quorate.embedded.."));
+        // A member takes its backups as a client.
+        check(ArchitectureRules.backendsKnowNoRecipe("io.quorate.embedded..", "io.quorate.embedded.ScheduledBackups"));
     }
 }

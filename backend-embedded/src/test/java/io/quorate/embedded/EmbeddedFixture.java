@@ -137,7 +137,7 @@ final class EmbeddedFixture implements BackendFixture {
     }
 
     private static void interfere(Session session, @Nullable Interference interference) {
-        ((ClientSession) session).interfere(interference);
+        session.unwrap(ClientSession.class).orElseThrow().interfere(interference);
     }
 
     @Override

@@ -27,7 +27,7 @@ final class ManyLocksTest extends RecipeContract implements OnOneMember {
                         .stream()
                         .map(this::await)
                         .toList();
-        eventually(() -> fixture().audit().watches() == LOCKS, "each lock is watched");
+        eventually(() -> recipeWatches() == LOCKS, "each lock is watched");
 
         LockLease evicted = await(client.lock("one-more").acquireAsync());
         await(other.admin()

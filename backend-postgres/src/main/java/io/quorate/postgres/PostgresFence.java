@@ -8,6 +8,7 @@ import io.quorate.OwnershipLostException;
 import io.quorate.lease.Lease;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeHost;
+import io.quorate.spi.Generation;
 import io.quorate.spi.Session;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -117,7 +118,7 @@ public final class PostgresFence {
             throw lost(lease);
         }
         try {
-            registerCheck(connection, backend, session.options().namespace(), lease.guard());
+            registerCheck(connection, backend, session, lease.guard());
         } catch (SQLException e) {
             switch (SqlFailures.stateOf(e)) {
                 case SqlFailures.LEASE_ENDED -> throw lost(lease);
@@ -133,9 +134,10 @@ public final class PostgresFence {
         }
     }
 
-    private void registerCheck(Connection connection, SessionConnection backend, Key namespace, Guard guard)
+    private void registerCheck(Connection connection, SessionConnection backend, Session session, Guard guard)
             throws SQLException {
         List<Guard> guards = guard.flattened().toList();
+        Key namespace = session.options().namespace();
         String sql = backend.database().sql(idleTimeout == null ? PROTECT : PROTECT_WITH_TIMEOUT);
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
             statement.setString(1, backend.origin());
@@ -146,7 +148,11 @@ public final class PostgresFence {
                                     namespace.resolve(each.key().toString()).toString())
                             .toArray(String[]::new));
             statement.setObject(
-                    3, guards.stream().mapToLong(Steps::expectedRevision).toArray());
+                    3,
+                    guards.stream()
+                            .mapToLong(Steps::expectedRevision)
+                            .map(Generation.of(session)::toBackend)
+                            .toArray());
             if (idleTimeout != null) {
                 statement.setString(4, Long.toString(idleTimeout.toMillis()));
             }

@@ -3,6 +3,8 @@ package io.quorate.postgres;
 import io.quorate.QuorateException;
 import io.quorate.SessionExpiredException;
 import io.quorate.SessionId;
+import io.quorate.spi.BackupSupport;
+import io.quorate.spi.Generation;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.kit.Exchange;
 import io.quorate.spi.kit.KeyRange;
@@ -11,6 +13,7 @@ import java.net.SocketTimeoutException;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -23,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The session's I/O thread owns all state except the volatile fields.
  */
-final class SessionConnection implements StoreConnection, Notifications.Subscriber {
+final class SessionConnection implements StoreConnection, Notifications.Subscriber, BackupSupport {
 
     private static final String OPEN = "call quorate.open_session(?, ?, ?, ?, null, null, null)";
     private static final String EXCHANGE =
@@ -274,5 +277,11 @@ final class SessionConnection implements StoreConnection, Notifications.Subscrib
     @Override
     public void onNews() {
         onNews.run();
+    }
+
+    /** A new epoch continues from the schema's {@code revision_by_clock}, which counts 10,000 for each second. */
+    @Override
+    public long leapAfter(long revision, Instant now) {
+        return Math.max(0, Generation.revisionAt(now) / 100 - revision);
     }
 }

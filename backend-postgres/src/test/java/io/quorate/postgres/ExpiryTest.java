@@ -122,15 +122,15 @@ final class ExpiryTest extends ServerTest {
         for (int i = 0; i < 20; i++) {
             LockLease lease = first.lock("a/" + i).acquire();
             CompletableFuture<LockLease> next = second.lock("a/" + i).acquireAsync();
-            eventually(
-                    () -> !server.query("select count(*) from quorate.watches").equals("0"));
+            eventually(() -> !server.query("select count(*) from quorate.watches where key <> '/~generation'")
+                    .equals("0"));
             lease.close();
             await(next).close();
         }
 
         eventually(() -> server.query(
                         "select (select count(*) from quorate.entries) + (select count(*) from quorate.changes)"
-                                + " + (select count(*) from quorate.watches)")
+                                + " + (select count(*) from quorate.watches where key <> '/~generation')")
                 .equals("0"));
     }
 }

@@ -38,6 +38,16 @@ final class PathMapping {
         return privateRoot;
     }
 
+    /** Returns the key of the session's namespace from the root of the tree. */
+    Key location() {
+        return Key.of(path(Key.ROOT));
+    }
+
+    /** Returns whether ZooKeeper or the adapter keeps a node for itself. */
+    boolean isReserved(String path) {
+        return path.equals(privateRoot) || path.equals(root + "/quorate") || path.equals(root + "/zookeeper");
+    }
+
     /** Returns the path of a key. */
     String path(Key key) {
         if (key.isRoot()) {

@@ -13,6 +13,7 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
@@ -148,6 +149,21 @@ final class Requests {
     void delete(PendingOperation op, String path, Consumer<Code> reply) {
         long epoch = dispatcher.epoch();
         zooKeeper.delete(path, -1, (rc, ignored, context) -> deliver(op, epoch, rc, reply), null);
+    }
+
+    void accessList(PendingOperation op, String path, BiConsumer<Code, List<ACL>> reply) {
+        long epoch = dispatcher.epoch();
+        zooKeeper.getACL(
+                path,
+                new Stat(),
+                (rc, ignored, context, acl, stat) ->
+                        deliver(op, epoch, rc, code -> reply.accept(code, acl == null ? List.of() : acl)),
+                null);
+    }
+
+    void setAccessList(PendingOperation op, String path, List<ACL> acl, Consumer<Code> reply) {
+        long epoch = dispatcher.epoch();
+        zooKeeper.setACL(path, acl, -1, (rc, ignored, context, stat) -> deliver(op, epoch, rc, reply), null);
     }
 
     /**

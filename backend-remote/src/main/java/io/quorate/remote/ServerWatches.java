@@ -114,6 +114,9 @@ final class ServerWatches implements Watcher {
     /** The unsettled targets that have delivered their first batch and may have to deliver another one. */
     private final Set<Target> undelivered = new LinkedHashSet<>();
 
+    /** The targets whose batches no reply may overtake, whichever node it is about. */
+    private final Set<Target> preceding = new LinkedHashSet<>();
+
     ServerWatches(SessionEventLoop eventLoop, Dispatcher dispatcher, Requests requests) {
         this.eventLoop = eventLoop;
         this.dispatcher = dispatcher;
@@ -210,6 +213,7 @@ final class ServerWatches implements Watcher {
     /** Removes a target, and removes the watch with the last one. */
     void unregister(Target target) {
         settled(target);
+        preceding.remove(target);
         Node node = nodes.get(target.path());
         if (node == null || !node.targets.remove(target) || !node.targets.isEmpty()) {
             return;
@@ -319,6 +323,7 @@ final class ServerWatches implements Watcher {
         if (unsettled.isEmpty()) {
             return due;
         }
+        preceding.stream().filter(undelivered::contains).forEach(due::add);
         for (String path : paths) {
             for (String at = path; at != null; at = PathMapping.parent(at)) {
                 Node node = nodes.get(at);
@@ -334,5 +339,10 @@ final class ServerWatches implements Watcher {
 
     private static boolean covers(Target target, String path) {
         return target.isRecursive() ? PathMapping.isAtOrBelow(path, target.path()) : path.equals(target.path());
+    }
+
+    /** Holds each reply back while a target has an event without a batch. */
+    void precedeAllReplies(Target target) {
+        preceding.add(target);
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.remote;
 
+import io.quorate.Key;
 import io.quorate.SessionId;
 import io.quorate.spi.Ticker;
 import io.quorate.spi.kit.SessionEventLoop;
@@ -27,5 +28,25 @@ record SessionContext(
     /** Creates the adapter's own nodes again, ahead of the next request. The stripes then count from the start. */
     void restoreLayout(PendingOperation op) {
         renewal.restoreNodes(op, () -> {});
+    }
+
+    /** Returns the same session with keys that begin at the root of the servers' tree. */
+    SessionContext fromRoot() {
+        return new SessionContext(
+                id,
+                new PathMapping(Key.ROOT, Key.ROOT),
+                layout,
+                acl,
+                maxRequestBytes,
+                ticker,
+                eventLoop,
+                dispatcher,
+                requests,
+                renewal,
+                slots,
+                removals,
+                owned,
+                stripes,
+                watches);
     }
 }

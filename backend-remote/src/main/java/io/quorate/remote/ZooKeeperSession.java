@@ -14,6 +14,7 @@ import io.quorate.SessionId;
 import io.quorate.Subscription;
 import io.quorate.TooLargeException;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.spi.BackupSupport;
 import io.quorate.spi.Capabilities;
 import io.quorate.spi.EventLoop;
 import io.quorate.spi.Listing;
@@ -175,13 +176,35 @@ final class ZooKeeperSession implements Session {
     @Override
     public Watch watch(Key key, Watch.Scope scope, WatchListener listener) {
         arguments.checkWatch(key, scope);
-        ServedWatch watch = served(key, scope, listener);
+        return open(served(key, scope, listener));
+    }
+
+    private Watch open(ServedWatch watch) {
         QuorateException refusal = lifecycle.refusal();
         if (refusal != null) {
             throw refusal;
         }
         context.eventLoop().post(watch::open);
         return watch;
+    }
+
+    @Override
+    public Key location() {
+        return context.paths().location();
+    }
+
+    @Override
+    public Watch watchAbsolute(Key key, WatchListener listener) {
+        ServedWatch watch = new EntriesWatch(context.fromRoot(), key, Watch.Scope.ENTRY, listener);
+        context.eventLoop().post(() -> context.watches().precedeAllReplies(watch));
+        return open(watch);
+    }
+
+    @Override
+    public <T> Optional<T> unwrap(Class<T> type) {
+        return type == BackupSupport.class
+                ? Optional.of(type.cast(new ZooKeeperBackups(context)))
+                : Session.super.unwrap(type);
     }
 
     private ServedWatch served(Key key, Watch.Scope scope, WatchListener listener) {

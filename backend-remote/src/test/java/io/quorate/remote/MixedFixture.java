@@ -99,7 +99,7 @@ final class MixedFixture extends ZooKeeperFixture {
 
     /** Returns whether a session was disturbed, because it is one of the ensemble's own. */
     private static boolean interfere(Session session, @Nullable Interference interference) {
-        if (session instanceof ClientSession own) {
+        if (session.unwrap(Session.class).orElseThrow() instanceof ClientSession own) {
             own.interfere(interference);
             return true;
         }

@@ -50,7 +50,8 @@ final class ShardGoals {
                                         + one.shards().size()
                                         + other.shards().size()
                                 == shards);
-                ClientSession session = (ClientSession) first.session().join();
+                ClientSession session =
+                        first.session().join().unwrap(ClientSession.class).orElseThrow();
                 long start = System.nanoTime();
                 session.interfere(message -> Interference.Delivery.IS_LOST);
                 await(() -> one.shards().size() + other.shards().size() == shards);

@@ -10,8 +10,10 @@ import io.quorate.Subscription;
 import io.quorate.TimeoutExceededException;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
+import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.OpenSession;
+import io.quorate.spi.SessionOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +35,16 @@ public final class AdminRequests {
     AdminRequests(RecipeContext context, SessionSource sessions) {
         this.context = context;
         this.sessions = sessions;
+    }
+
+    /** Returns the backend of the client. */
+    public Backend backend() {
+        return sessions.backend();
+    }
+
+    /** Returns the options of the client's sessions. */
+    public SessionOptions sessionOptions() {
+        return sessions.options();
     }
 
     /** Describes the members or servers of the backend. */

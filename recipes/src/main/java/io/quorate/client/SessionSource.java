@@ -183,6 +183,10 @@ final class SessionSource {
         return known == null ? null : known.ifThere();
     }
 
+    Backend backend() {
+        return backend;
+    }
+
     /** Returns the options that sessions are opened with. */
     SessionOptions options() {
         return options;
@@ -294,12 +298,17 @@ final class SessionSource {
                 opening.failed(Failures.of(failure));
                 return;
             }
-            try {
-                begin(opening, opened);
-            } catch (Throwable e) {
-                opening.failed(e);
-                opened.closeAsync();
-            }
+            GenerationSession.of(opened).whenComplete((bound, refusal) -> {
+                try {
+                    if (bound == null) {
+                        throw Failures.of(refusal);
+                    }
+                    begin(opening, bound);
+                } catch (Throwable e) {
+                    opening.failed(e);
+                    opened.closeAsync();
+                }
+            });
         });
     }
 

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.Bytes;
 import io.quorate.CommitFailedException;
+import io.quorate.Entry;
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
@@ -317,5 +318,13 @@ public interface ConfigPublisher {
             return runs
                     + instance.refusal().map(refusal -> ": " + refusal.reason()).orElse("");
         }
+    }
+
+    /**
+     * Returns the value of a configuration's root or of a record in its history for a backup: it contains the revision
+     * and the time of its entry. Empty for any other entry.
+     */
+    static Optional<Bytes> portableValue(Entry entry) {
+        return Head.portable(entry).or(() -> PublicationRecord.portable(entry));
     }
 }

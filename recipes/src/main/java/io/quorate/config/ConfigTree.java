@@ -74,7 +74,9 @@ record ConfigTree(Key root, @Nullable Entry rootEntry, Head head, SortedMap<Key,
         for (Entry entry : current) {
             revision = Math.max(revision, entry.modRevision());
         }
-        return revision;
+        // A restore writes the root last.
+        boolean isAsRestored = head.restoredRevision() > 0 && rootEntry != null && revision == rootEntry.modRevision();
+        return isAsRestored ? head.restoredRevision() : revision;
     }
 
     /** Returns the slot of a key below the root. */

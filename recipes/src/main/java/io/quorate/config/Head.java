@@ -1,6 +1,7 @@
 package io.quorate.config;
 
 import io.quorate.Bytes;
+import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.internal.PlainText;
 import io.quorate.recipe.Fields;
@@ -15,8 +16,9 @@ import java.util.regex.Pattern;
  * @param slot the child of the root that contains the keys; {@link #IN_PLACE} for the root itself
  * @param author the author of the last publish
  * @param comment the author's reason
+ * @param restoredRevision the revision of the publish if the root comes from a backup, and so has another one; else 0
  */
-record Head(long number, String slot, String author, String comment) {
+record Head(long number, String slot, String author, String comment, long restoredRevision) {
 
     /** The slot of a configuration whose keys are directly below the root. */
     static final String IN_PLACE = ".";
@@ -28,13 +30,27 @@ record Head(long number, String slot, String author, String comment) {
     private static final Pattern ANY_VERSION = Pattern.compile("quorate configuration (\\d+)");
     private static final Pattern SLOT = Pattern.compile("\\.|\\.\\d{12,18}-[\\w.-]{1,64}");
 
+    Head(long number, String slot, String author, String comment) {
+        this(number, slot, author, comment, 0);
+    }
+
     Bytes format() {
-        return new Fields()
+        Fields fields = new Fields()
                 .put("number", number)
                 .put("slot", slot)
                 .put("author", author)
-                .put("comment", comment)
-                .format(HEADING);
+                .put("comment", comment);
+        return (restoredRevision == 0 ? fields : fields.put("revision", restoredRevision)).format(HEADING);
+    }
+
+    /** See {@link ConfigPublisher#portableValue}. */
+    static Optional<Bytes> portable(Entry entry) {
+        return entry.optionalValue()
+                .filter(value -> ContentForm.beginsWith(value, 0, HEADING))
+                .flatMap(value -> Fields.parse(HEADING, value))
+                .map(fields ->
+                        fields.find("revision").isPresent() ? fields : fields.put("revision", entry.modRevision()))
+                .map(fields -> fields.format(HEADING));
     }
 
     /**
@@ -58,7 +74,8 @@ record Head(long number, String slot, String author, String comment) {
                 fields.number("number"),
                 fields.find("slot").orElse(IN_PLACE),
                 fields.get("author"),
-                fields.get("comment"));
+                fields.get("comment"),
+                fields.number("revision"));
         if (head.number() <= 0 || !SLOT.matcher(head.slot()).matches()) {
             throw new InvalidConfigException(
                     "the value of " + root + " is damaged; restore it, or delete it and publish again");

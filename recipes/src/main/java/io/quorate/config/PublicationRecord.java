@@ -8,6 +8,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -19,15 +20,27 @@ import java.util.regex.Pattern;
  * @param number the number of the publish
  * @param content the whole configuration in the {@link ContentForm}; empty if it is too large and therefore in the
  *     archive
+ * @param restored the revision and the time of the publish if the entry comes from a backup, and so has other ones
  */
-record PublicationRecord(long number, String author, String comment, Optional<byte[]> content) {
+record PublicationRecord(
+        long number, String author, String comment, Optional<byte[]> content, Optional<Stamp> restored) {
+
+    /** When a publish happened. */
+    record Stamp(long revision, Instant time) {}
 
     private static final String HEADING = "quorate publication 1";
+
+    /** A {@link Stamp} follows this heading. */
+    private static final String RESTORED_HEADING = "quorate restored publication 1";
 
     /** Separates the number from the session in the name of a record whose content is archived. */
     private static final String ARCHIVED = "-";
 
     private static final Pattern NAME = Pattern.compile("(\\d{12,18})(?:-.+)?");
+
+    PublicationRecord(long number, String author, String comment, Optional<byte[]> content) {
+        this(number, author, comment, content, Optional.empty());
+    }
 
     /** Returns the name of the record of a publish in one commit. Names sort by number. */
     static String nameOf(long number) {
@@ -61,7 +74,11 @@ record PublicationRecord(long number, String author, String comment, Optional<by
     Bytes format() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
-            out.writeUTF(HEADING);
+            out.writeUTF(restored.isPresent() ? RESTORED_HEADING : HEADING);
+            if (restored.isPresent()) {
+                out.writeLong(restored.get().revision());
+                out.writeLong(restored.get().time().toEpochMilli());
+            }
             out.writeLong(number);
             out.writeUTF(author);
             out.writeUTF(comment);
@@ -79,14 +96,19 @@ record PublicationRecord(long number, String author, String comment, Optional<by
     static Optional<PublicationRecord> parse(Bytes value) {
         try {
             DataInputStream in = new DataInputStream(new ByteArrayInputStream(value.toByteArray()));
-            if (!in.readUTF().equals(HEADING)) {
+            String heading = in.readUTF();
+            if (!heading.equals(HEADING) && !heading.equals(RESTORED_HEADING)) {
                 return Optional.empty();
             }
+            Optional<Stamp> restored = heading.equals(HEADING)
+                    ? Optional.empty()
+                    : Optional.of(new Stamp(in.readLong(), Instant.ofEpochMilli(in.readLong())));
             return Optional.of(new PublicationRecord(
                     in.readLong(),
                     in.readUTF(),
                     in.readUTF(),
-                    in.readBoolean() ? Optional.of(in.readAllBytes()) : Optional.empty()));
+                    in.readBoolean() ? Optional.of(in.readAllBytes()) : Optional.empty(),
+                    restored));
         } catch (IOException e) {
             return Optional.empty();
         }
@@ -94,7 +116,34 @@ record PublicationRecord(long number, String author, String comment, Optional<by
 
     /** Returns the publication for users. */
     ConfigPublisher.Publication publication(Entry entry) {
-        return new ConfigPublisher.Publication(entry.createRevision(), number, author, comment, entry.createdAt());
+        Stamp stamp = stamp(entry);
+        return new ConfigPublisher.Publication(stamp.revision(), number, author, comment, stamp.time());
+    }
+
+    private Stamp stamp(Entry entry) {
+        return restored.orElseGet(() -> new Stamp(entry.createRevision(), entry.createdAt()));
+    }
+
+    /** Returns the revision of the publish that has created an entry of the history. */
+    static long revisionOf(Entry entry) {
+        return entry.optionalValue()
+                .flatMap(PublicationRecord::parse)
+                .map(record -> record.stamp(entry).revision())
+                .orElse(entry.createRevision());
+    }
+
+    /** See {@link ConfigPublisher#portableValue}. */
+    static Optional<Bytes> portable(Entry entry) {
+        return entry.optionalValue()
+                .filter(value -> ContentForm.beginsWith(value, Short.BYTES, HEADING))
+                .flatMap(PublicationRecord::parse)
+                .map(record -> new PublicationRecord(
+                                record.number,
+                                record.author,
+                                record.comment,
+                                record.content,
+                                Optional.of(record.stamp(entry)))
+                        .format());
     }
 
     /**

@@ -156,7 +156,7 @@ final class TreePublisher implements ConfigPublisher {
     private CompletableFuture<ConfigPublisher.Content> contentAt(Session session, long revision) {
         return records(session).thenCompose(listing -> {
             Optional<Entry> kept = listing.entries().stream()
-                    .filter(entry -> entry.createRevision() == revision)
+                    .filter(entry -> PublicationRecord.revisionOf(entry) == revision)
                     .findFirst();
             return kept.isPresent()
                     ? contentOf(session, kept.get())
@@ -168,22 +168,22 @@ final class TreePublisher implements ConfigPublisher {
         if (current.revision() == revision) {
             return current;
         }
-        throw new InvalidConfigException(
-                "revision " + revision + " of configuration '" + name + "' is not kept; kept are "
-                        + records.entries().stream().map(Entry::createRevision).toList());
+        throw new InvalidConfigException("revision " + revision + " of configuration '" + name
+                + "' is not kept; kept are "
+                + records.entries().stream().map(PublicationRecord::revisionOf).toList());
     }
 
     private CompletableFuture<ConfigPublisher.Content> contentOf(Session session, Entry entry) {
         PublicationRecord record = record(entry)
                 .orElseThrow(() -> new InvalidConfigException("the record " + entry.key()
                         + " is damaged, or a newer version of Quorate has written it; choose another revision"));
+        long revision = record.publication(entry).revision();
         if (record.content().isPresent()) {
             return CompletableFuture.completedFuture(new ConfigPublisher.Content(
-                    entry.createRevision(),
-                    PublicationRecord.decode(record.content().get())));
+                    revision, PublicationRecord.decode(record.content().get())));
         }
         return session.snapshot(keys.archive().child(entry.key().name()))
-                .thenApply(archive -> new ConfigPublisher.Content(entry.createRevision(), joined(archive.entries())));
+                .thenApply(archive -> new ConfigPublisher.Content(revision, joined(archive.entries())));
     }
 
     private static ConfigEntries joined(List<Entry> parts) {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
+import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.SessionClosedException;
@@ -284,5 +285,13 @@ public interface TaskQueue {
             }
             return value;
         }
+    }
+
+    /**
+     * Returns the value of a task for a backup: it contains the task's place in the order, which otherwise follows from
+     * the revision of its entry. Empty for any other entry.
+     */
+    static Optional<Bytes> portableValue(Entry entry) {
+        return StoredTask.read(entry).map(StoredTask::value);
     }
 }

@@ -16,6 +16,7 @@ import io.quorate.lease.TicketNote;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeKeys;
+import io.quorate.spi.Generation;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
@@ -27,6 +28,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -115,7 +117,7 @@ final class TaskStore {
         }
 
         private CompletableFuture<Void> commit(long number, int slot, Op slotChange) {
-            String id = Long.toHexString(session.id().value()) + "-" + number;
+            String id = idPrefix(session) + "-" + number;
             boolean here = payload.size() <= MAX_BYTES_HERE;
             StoredTask task = new StoredTask(
                     keys.open(),
@@ -354,5 +356,14 @@ final class TaskStore {
     @Override
     public String toString() {
         return printable("task queue '" + name + "'");
+    }
+
+    /** Another backend has the same ids of sessions, so the ids of tasks also contain the generation. */
+    private static String idPrefix(Session session) {
+        long generation = Generation.of(session).start();
+        long id = session.id().value();
+        return generation == 0
+                ? Long.toHexString(id)
+                : Long.toHexString(generation) + HexFormat.of().toHexDigits(id);
     }
 }

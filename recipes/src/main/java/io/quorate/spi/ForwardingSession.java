@@ -72,6 +72,16 @@ public abstract class ForwardingSession implements Session {
     }
 
     @Override
+    public Key location() {
+        return session.location();
+    }
+
+    @Override
+    public Watch watchAbsolute(Key key, WatchListener listener) {
+        return session.watchAbsolute(key, listener);
+    }
+
+    @Override
     public CompletableFuture<Void> closeAsync() {
         return session.closeAsync();
     }

@@ -84,11 +84,11 @@ public interface Session extends AutoCloseable {
     Subscription onState(Consumer<SessionState> listener);
 
     /**
-     * Returns the backend's own object behind this session, if it has the given type. It lets a backend's module offer
-     * more than this interface, also through sessions that wrap this one.
+     * Returns the backend's own session, or another object behind it, if it has the given type. It lets a backend's
+     * module offer more than this interface, also through sessions that wrap this one.
      */
     default <T> Optional<T> unwrap(Class<T> type) {
-        return Optional.empty();
+        return type.isInstance(this) ? Optional.of(type.cast(this)) : Optional.empty();
     }
 
     /**
@@ -203,6 +203,26 @@ public interface Session extends AutoCloseable {
      * @throws SessionClosedException if the session has been closed
      */
     Watch watch(Key key, Watch.Scope scope, WatchListener listener);
+
+    /**
+     * Returns the key of the session's namespace, as seen from the root of all that the backend stores. The default is
+     * for a backend whose namespaces are never backed up together.
+     */
+    default Key location() {
+        return Key.ROOT;
+    }
+
+    /**
+     * Watches one entry by its key from the {@linkplain #location root}, which may lie outside of the namespace. A
+     * client watches the {@link Generation} of its namespace, and of each one above it, in this way.
+     *
+     * <p>Each commit and each ticket of this session completes after the batches with smaller revisions. The watch does
+     * not count towards a limit. Otherwise it is like a {@linkplain #watch watch} with the scope
+     * {@link Watch.Scope#ENTRY}.
+     */
+    default Watch watchAbsolute(Key key, WatchListener listener) {
+        return watch(key, Watch.Scope.ENTRY, listener);
+    }
 
     /**
      * Ends the session and releases all it owns, as one commit. Idempotent.

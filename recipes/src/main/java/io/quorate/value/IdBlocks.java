@@ -21,11 +21,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reserves blocks of ids. Block number <em>n</em> has the ids from {@code n * BLOCK_SIZE} on.
  *
- * <p>Any commit reserves the block whose number is its revision, because no other commit has that revision. After a
- * move to another backend, the revisions begin again, so an offset is added to them. The offset is the value of the
- * generator's entry, and never decreases. The commit that stores it reserves a block. Each later reservation is a write
- * to a child of that entry, on condition that the offset has not changed. Reservations of several clients therefore do
- * not conflict.
+ * <p>Any commit reserves the block whose number is its revision, because no other commit has that revision. To keep ids
+ * above a floor, an offset is added to them. The offset is the value of the generator's entry, and never decreases. The
+ * commit that stores it reserves a block. Each later reservation is a write to a child of that entry, on condition that
+ * the offset has not changed. Reservations of several clients therefore do not conflict.
  *
  * <p>A second entry elsewhere has a copy of the offset, so that the offset survives the deletion of either one. Each
  * commit that stores the offset writes both.

@@ -22,11 +22,10 @@ public interface IdGenerator {
     Key ROOT = Key.of("/ids");
 
     /**
-     * Returns a generator whose ids are all above a floor. You need a floor after a move to another backend, or after
-     * the restore of a backup: revisions begin again there, and ids with them. The backend keeps the highest floor,
-     * which then holds for all clients.
+     * Returns a generator whose ids are all above a floor, for an application that has taken its ids from elsewhere so
+     * far. The backend keeps the highest floor, which then holds for all clients. A restore or a move needs no floor.
      *
-     * @param floor the highest id that was ever returned before the move, or any higher number; 0 to 2<sup>62</sup> - 1
+     * @param floor the highest id that is in use, or any higher number; 0 to 2<sup>62</sup> - 1
      * @throws IllegalArgumentException if the floor is out of its range
      * @throws SessionClosedException if the client is closed
      */

@@ -156,7 +156,7 @@ class DurableRecovery {
         storage.noteFormat(roster.format());
     }
 
-    private static StateMachine load(MemberStorage storage, SnapshotInfo snapshot) throws IOException {
+    static StateMachine load(MemberStorage storage, SnapshotInfo snapshot) throws IOException {
         SnapshotLoader loader = new SnapshotLoader();
         try (SnapshotFileReader reader = storage.open(snapshot)) {
             SnapshotChunks.readAll(reader, chunk -> loader.accept(ByteBuffer.wrap(chunk)));

@@ -6,7 +6,6 @@ import io.quorate.embedded.log.EnsembleMismatchException;
 import io.quorate.embedded.zab.ZabConfig;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
@@ -30,7 +29,6 @@ import org.jspecify.annotations.Nullable;
 public final class EnsembleDirectory implements Closeable {
 
     private static final String FILE = DirectoryContent.ENSEMBLE_FILE;
-    private static final String TMP = FILE + ".tmp";
     private static final String MEMBER = DirectoryContent.MEMBER_PREFIX;
     private static final String STARTED = DirectoryContent.STARTED_PREFIX;
     private static final String VERSION = "1";
@@ -44,6 +42,18 @@ public final class EnsembleDirectory implements Closeable {
      */
     private static final String ALONE = "votes-alone-";
 
+    /** Contains the index at which the last recovery of the cluster began. Without it, there was none. */
+    private static final String GENERATION = "generation";
+
+    /** The name of an empty file. It exists while a recovery changes the directory. */
+    private static final String RECOVERING = "recovering";
+
+    /** The name of an empty file. It exists once the member has learned of a recovery without it. */
+    private static final String OUTDATED = "outdated";
+
+    /** Contains the id of the named cluster that has taken over the directory of an ensemble in one process. */
+    private static final String ADOPTED = "adopted-by";
+
     /** The version of a UUID that is derived from a name. An ensemble in one process has a random id instead. */
     private static final int NAMED_CLUSTER = 3;
 
@@ -51,11 +61,18 @@ public final class EnsembleDirectory implements Closeable {
 
     final EnsembleDisks disks;
     private final int members;
-    private final boolean isOfOneMember;
+    private final Use use;
     private final Supplier<UUID> newClusterId;
     private final BooleanSupplier emptyIsNew;
     private final ReentrantLock lock = new ReentrantLock();
     private volatile @Nullable Claimed claimed;
+
+    /** The kinds of users of a directory. */
+    private enum Use {
+        WHOLE_ENSEMBLE,
+        ONE_MEMBER,
+        RECOVERY
+    }
 
     private record Claimed(Disk disk, Closeable lock, Described ensemble) {}
 
@@ -73,16 +90,12 @@ public final class EnsembleDirectory implements Closeable {
      */
     public EnsembleDirectory(
             EnsembleDisks disks, int members, Supplier<UUID> newClusterId, BooleanSupplier emptyIsNew) {
-        this(disks, members, false, newClusterId, emptyIsNew);
+        this(disks, members, Use.WHOLE_ENSEMBLE, newClusterId, emptyIsNew);
     }
 
     private EnsembleDirectory(
-            EnsembleDisks disks,
-            int members,
-            boolean isOfOneMember,
-            Supplier<UUID> newClusterId,
-            BooleanSupplier emptyIsNew) {
-        this.isOfOneMember = isOfOneMember;
+            EnsembleDisks disks, int members, Use use, Supplier<UUID> newClusterId, BooleanSupplier emptyIsNew) {
+        this.use = use;
         this.disks = disks;
         this.members = members;
         this.newClusterId = newClusterId;
@@ -99,7 +112,12 @@ public final class EnsembleDirectory implements Closeable {
      */
     public static EnsembleDirectory ofOneMember(
             EnsembleDisks disks, int members, UUID clusterId, BooleanSupplier emptyIsNew) {
-        return new EnsembleDirectory(disks, members, true, () -> clusterId, emptyIsNew);
+        return new EnsembleDirectory(disks, members, Use.ONE_MEMBER, () -> clusterId, emptyIsNew);
+    }
+
+    /** Returns any directory that has data; it is not opened. */
+    static EnsembleDirectory toRecover(EnsembleDisks disks) {
+        return new EnsembleDirectory(disks, 0, Use.RECOVERY, () -> new UUID(0, 0), () -> false);
     }
 
     static String memberName(int id) {
@@ -147,7 +165,7 @@ public final class EnsembleDirectory implements Closeable {
 
     /** Returns whether a member has only waited here, and its operator has corrected the list of members since. */
     private boolean isOutdated(Disk disk, Described found) throws IOException {
-        return isOfOneMember
+        return use == Use.ONE_MEMBER
                 && found.members() != members
                 && found.clusterId().equals(newClusterId.get())
                 && disk.list().stream().noneMatch(name -> name.startsWith(MEMBER) || name.startsWith(STARTED));
@@ -155,16 +173,31 @@ public final class EnsembleDirectory implements Closeable {
 
     private Described create(Disk disk) throws IOException {
         Described created = new Described(newClusterId.get(), members);
-        String text = VERSION + " " + created.clusterId() + " " + members + "\n";
-        disk.replace(TMP, ByteBuffer.wrap(text.getBytes(StandardCharsets.US_ASCII)));
-        disk.rename(TMP, FILE);
-        disk.forceDirectory();
+        write(disk, FILE, VERSION + " " + created.clusterId() + " " + members);
         return created;
+    }
+
+    /** Durably creates or replaces a file with one line. */
+    private static void write(Disk disk, String name, String line) throws IOException {
+        String unfinished = name + ".tmp";
+        disk.replace(unfinished, StandardCharsets.US_ASCII.encode(line + "\n"));
+        disk.rename(unfinished, name);
+        disk.forceDirectory();
+    }
+
+    private String readLine(String name) throws IOException {
+        return StandardCharsets.US_ASCII
+                .decode(claimed().disk().read(name, MAX_BYTES).flip())
+                .toString()
+                .trim();
     }
 
     /** Returns what the directory says about its ensemble, or nothing if there is none yet. */
     private Optional<Described> check(Disk disk) throws IOException {
         List<String> names = disk.list();
+        if (use != Use.RECOVERY) {
+            checkMayStart(disk, names);
+        }
         if (names.contains(FILE)) {
             return Optional.of(read(disk));
         }
@@ -179,7 +212,26 @@ public final class EnsembleDirectory implements Closeable {
                     + ", the cluster id, the number of members; quorate-log check " + disk.location()
                     + "/member-1 prints the cluster id), or choose an empty directory");
         }
+        if (use == Use.RECOVERY) {
+            throw new EnsembleMismatchException(disk.location() + " is no data directory; name that of a member");
+        }
         return Optional.empty();
+    }
+
+    private static void checkMayStart(Disk disk, List<String> names) {
+        if (names.contains(RECOVERING)) {
+            throw new EnsembleMismatchException("a recovery of " + disk.location()
+                    + " was interrupted; run it again with: quorate recover " + disk.location());
+        }
+        if (names.contains(OUTDATED)) {
+            throw new EnsembleMismatchException(outdated(disk.location()));
+        }
+    }
+
+    private static String outdated(String location) {
+        return "the cluster was recovered from another member, and " + location + " has data from before that, so the"
+                + " new cluster refuses it. Move the directory away, and start this member again. If that recovery was"
+                + " a mistake, stop all members and recover this directory instead";
     }
 
     private Described read(Disk disk) throws IOException {
@@ -193,7 +245,8 @@ public final class EnsembleDirectory implements Closeable {
         try {
             UUID id = UUID.fromString(parts[1]);
             int created = Integer.parseInt(parts[2]);
-            if (!isOfOneMember && id.version() == NAMED_CLUSTER) {
+            if (use == Use.WHOLE_ENSEMBLE
+                    && (id.version() == NAMED_CLUSTER || disk.list().contains(ADOPTED))) {
                 throw new EnsembleMismatchException(disk.location()
                         + " belongs to a member of an ensemble in several processes, and opening it here would begin a"
                         + " second cluster; start that member with EnsembleMember, or choose another directory");
@@ -201,7 +254,7 @@ public final class EnsembleDirectory implements Closeable {
             if (created < 1 || created > ZabConfig.MAX_MEMBERS) {
                 throw unreadable(disk);
             }
-            if (!isOfOneMember && created != members && !disk.list().contains(CHANGED)) {
+            if (use == Use.WHOLE_ENSEMBLE && created != members && !disk.list().contains(CHANGED)) {
                 throw new EnsembleMismatchException(disk.location() + " holds an ensemble of " + created
                         + (created == 1 ? " member, but " : " members, but ") + members + " were asked for; ask for "
                         + created + ", or choose another directory");
@@ -233,7 +286,7 @@ public final class EnsembleDirectory implements Closeable {
 
     /** Returns how many members the protocol counts until the log names others; the directory must be open. */
     int countedMembers() {
-        return isOfOneMember ? initialMembers() : members;
+        return use == Use.ONE_MEMBER ? initialMembers() : members;
     }
 
     private boolean has(String name) throws IOException {
@@ -308,6 +361,91 @@ public final class EnsembleDirectory implements Closeable {
     /** Notes durably, before the member takes part in anything, that its directory is not empty any more. */
     void noteStarted(int id) throws IOException {
         mark(STARTED + id, true);
+    }
+
+    /**
+     * Checks that the directory belongs to a named cluster. A recovered directory of an ensemble in one process belongs
+     * to the first one that asks. The directory must be open.
+     *
+     * @throws EnsembleMismatchException if it does not
+     */
+    public void checkBelongsTo(UUID wanted, String name) throws IOException {
+        UUID own = claimed().ensemble().clusterId();
+        if (own.version() != NAMED_CLUSTER && !has(ADOPTED)) {
+            if (!has(GENERATION)) {
+                throw new EnsembleMismatchException(location() + " belongs to an ensemble in one process, as with"
+                        + " embedded:; to make it that of member 1, run: quorate recover " + location());
+            }
+            write(claimed().disk(), ADOPTED, wanted.toString());
+        }
+        String found = has(ADOPTED) ? readLine(ADOPTED) : own.toString();
+        if (!found.equals(wanted.toString())) {
+            throw new EnsembleMismatchException(
+                    location() + " belongs to cluster " + found + ", and not to " + wanted + ", which is \"" + name
+                            + "\"; configure the name that it was made with, or choose another directory");
+        }
+    }
+
+    // ---- recovery; the directory must be open
+
+    String location() {
+        return claimed().disk().location();
+    }
+
+    /** Returns the ids of the members that were started here, in increasing order. */
+    List<Integer> startedMembers() throws IOException {
+        List<String> names = claimed().disk().list();
+        return IntStream.rangeClosed(1, ZabConfig.MAX_MEMBERS)
+                .filter(id -> names.contains(MEMBER + id))
+                .boxed()
+                .toList();
+    }
+
+    /** Returns the index at which the last recovery of the cluster began; 0 if there was none. */
+    public long generation() throws IOException {
+        String line = has(GENERATION) ? readLine(GENERATION) : "0";
+        if (!line.matches("[0-9]{1,18}")) {
+            throw new EnsembleMismatchException("the file " + GENERATION + " in " + location()
+                    + " is damaged; copy that of another member, or start this one with an empty directory");
+        }
+        return Long.parseLong(line);
+    }
+
+    /** Durably notes the recovery to which the member belongs. */
+    public void noteGeneration(long generation) throws IOException {
+        write(claimed().disk(), GENERATION, Long.toString(generation));
+    }
+
+    /** Durably keeps the member from starting again. */
+    public void noteOutdated() throws IOException {
+        mark(OUTDATED, true);
+    }
+
+    /** Returns why a member from before a recovery cannot run. */
+    public String whyOutdated() {
+        return outdated(location());
+    }
+
+    /** Keeps members from starting until {@link #endRecovery}. */
+    void beginRecovery(long generation) throws IOException {
+        mark(RECOVERING, true);
+        noteGeneration(generation);
+    }
+
+    /** Sets the directories of all other members aside, and lets the only voter start. */
+    void endRecovery(int id, long generation) throws IOException {
+        for (int other : startedMembers()) {
+            if (other != id) {
+                mark(STARTED + other, false);
+                mark(ALONE + other, false);
+                claimed().disk().rename(MEMBER + other, "aside-" + generation + "-" + MEMBER + other);
+            }
+        }
+        noteStarted(id);
+        noteMembersChanged();
+        noteOnlyVoter(id, true);
+        mark(OUTDATED, false);
+        mark(RECOVERING, false);
     }
 
     @Override

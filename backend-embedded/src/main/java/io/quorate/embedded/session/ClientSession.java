@@ -19,6 +19,7 @@ import io.quorate.TooLargeException;
 import io.quorate.embedded.tree.LimitKind;
 import io.quorate.embedded.tree.TreeLimits;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.spi.BackupSupport;
 import io.quorate.spi.Capabilities;
 import io.quorate.spi.EventLoop;
 import io.quorate.spi.Listing;
@@ -229,7 +230,28 @@ public final class ClientSession implements Session {
         if (scope != Watch.Scope.SUBTREE) {
             refuseRoot(key, "watched in this scope");
         }
-        ClientWatch watch = new ClientWatch(this, key, new ClientWatch.Place(namespace.absolute(key), scope), listener);
+        return open(new ClientWatch(this, key, new ClientWatch.Place(namespace.absolute(key), scope), listener));
+    }
+
+    @Override
+    public Key location() {
+        return namespace.root();
+    }
+
+    @Override
+    public Watch watchAbsolute(Key key, WatchListener listener) {
+        refuseRoot(key, "watched in this scope");
+        return open(new ClientWatch(this, key, new ClientWatch.Place(key, Watch.Scope.ENTRY, true), listener));
+    }
+
+    @Override
+    public <T> Optional<T> unwrap(Class<T> type) {
+        return type == BackupSupport.class
+                ? Optional.of(type.cast(new SessionBackups(this)))
+                : Session.super.unwrap(type);
+    }
+
+    private Watch open(ClientWatch watch) {
         if (isOver()) {
             throw over();
         }

@@ -13,7 +13,12 @@ import org.slf4j.Logger;
 final class ClientWatch implements Watch {
 
     /** The watched key and its scope. The members know the absolute key. */
-    record Place(Key absolute, Watch.Scope scope) {}
+    record Place(Key absolute, Watch.Scope scope, boolean isFromRoot) {
+
+        Place(Key absolute, Watch.Scope scope) {
+            this(absolute, scope, false);
+        }
+    }
 
     private static final Logger log = EscapingLogger.of(ClientWatch.class);
 
@@ -24,19 +29,19 @@ final class ClientWatch implements Watch {
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /** Whether a holder needs this watch to notice an eviction. Other watches must not use up its room. */
-    private final boolean isOnOwnTicket;
+    private final boolean isEssential;
 
     ClientWatch(ClientSession session, Key key, Place place, WatchListener listener) {
         this.session = session;
         this.key = key;
         this.place = place;
         this.listener = listener;
-        this.isOnOwnTicket = place.scope() == Watch.Scope.ENTRY && session.isOwnTicket(key);
+        this.isEssential = place.isFromRoot() || (place.scope() == Watch.Scope.ENTRY && session.isOwnTicket(key));
     }
 
     /** Counts the watch towards its limit, or throws if that is reached. */
     void admit() {
-        if (isOnOwnTicket) {
+        if (isEssential) {
             session.share.ticketWatches.take(1);
         } else {
             session.share.admitWatch();
@@ -44,7 +49,7 @@ final class ClientWatch implements Watch {
     }
 
     private void release() {
-        if (isOnOwnTicket) {
+        if (isEssential) {
             session.share.ticketWatches.release(1);
         } else {
             session.share.releaseWatch();

@@ -1,5 +1,6 @@
 package io.quorate.embedded.session;
 
+import io.quorate.Key;
 import io.quorate.embedded.tree.StateMachine;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -26,7 +27,8 @@ final class SessionWatches {
         }
         WatchGroup group = groups.get(watch.place);
         if (group == null) {
-            group = new WatchGroup(link, namespace, watch.place, deliveries);
+            group = new WatchGroup(
+                    link, watch.place.isFromRoot() ? new Namespace(Key.ROOT) : namespace, watch.place, deliveries);
             groups.put(group.place, group);
             group.add(watch);
             serve(group);
@@ -68,6 +70,7 @@ final class SessionWatches {
     /** Returns the watched keys, for display. */
     List<String> names() {
         return groups.keySet().stream()
+                .filter(place -> !place.isFromRoot())
                 .map(place -> place.absolute() + " (" + place.scope() + ")")
                 .toList();
     }

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 public final class AddressBook {
 
     private final Map<Integer, PeerAddress> configured;
+    private final ClusterGeneration generation = new ClusterGeneration();
     private volatile Map<Integer, PeerAddress> all;
     private volatile List<Integer> initial;
     private volatile MemberList latest = MemberList.UNCHANGED;
@@ -36,6 +37,11 @@ public final class AddressBook {
      */
     public void beginWith(List<Integer> ids) {
         initial = List.copyOf(ids);
+    }
+
+    /** Returns the recovery to which these members belong. */
+    public ClusterGeneration generation() {
+        return generation;
     }
 
     /** Returns the addresses of all members that may connect. */

@@ -37,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Both say which format is the newest that they know. On this connection, they use the older one.
  *
+ * <p>A member of a recovered cluster adds its {@link ClusterGeneration}, and marks the purpose or the standing. Only
+ * members of the same generation may join.
+ *
  * <p>All frames have the {@link FrameFormat}, with at most {@link FrameFormat#HANDSHAKE_BYTES}. The caller limits the
  * time.
  */
@@ -55,6 +58,10 @@ final class Handshake {
 
     private static final long MAGIC = 0x51_55_4F_52_41_54_45_00L;
     private static final int NONCE_BYTES = 32;
+
+    /** Marks a purpose or a standing that a generation follows. */
+    private static final int WITH_GENERATION = 0x80;
+
     private static final byte[] DIALER = "quorate dialer".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] ACCEPTOR = "quorate acceptor".getBytes(StandardCharsets.US_ASCII);
 
@@ -90,6 +97,10 @@ final class Handshake {
             Supplier<BootstrapStatus> bootstrapStatus,
             int format) {
 
+        ClusterGeneration generation() {
+            return members.generation();
+        }
+
         Self(UUID cluster, int id, long incarnation, AddressBook members, Supplier<BootstrapStatus> bootstrapStatus) {
             this(cluster, id, incarnation, members, bootstrapStatus, ZabConfig.NEWEST_FORMAT);
         }
@@ -110,7 +121,10 @@ final class Handshake {
             FrameReader reader,
             FrameWriter writer) {}
 
-    private record Hello(Purpose purpose, int target, long listHash, int format) {}
+    private record Hello(Purpose purpose, int target, long listHash, int format, long generation) {}
+
+    /** A purpose or a standing, and the generation of its sender. */
+    private record Marked<T>(T value, long generation) {}
 
     private record Welcome(BootstrapStatus bootstrapStatus, int format) {}
 
@@ -171,6 +185,9 @@ final class Handshake {
             }
             throw e;
         }
+        if (purpose == Purpose.JOIN && self.generation().isOutdated()) {
+            throw new RefusedException(Refusal.NOT_READY, target, "this member has just learned of a recovery");
+        }
         if (purpose != Purpose.PROBE) {
             writer.write(PROOF, proof(DIALER, mine, peer, hello, welcome));
             byte[] unused = expect(reader, ACCEPTED);
@@ -181,7 +198,7 @@ final class Handshake {
     private byte[] hello(int target, Purpose purpose) {
         BinaryOutput output = new BinaryOutput(64);
         output.fixed(MAGIC);
-        output.octet(PURPOSES.indexOf(purpose));
+        mark(output, PURPOSES.indexOf(purpose));
         output.number(target);
         introduce(output);
         return output.toByteArray();
@@ -192,7 +209,7 @@ final class Handshake {
         BinaryInput input = new BinaryInput(ByteBuffer.wrap(welcome));
         try {
             int target = input.count(Integer.MAX_VALUE);
-            BootstrapStatus bootstrapStatus = PeerMessageCodec.choose(STATUSES, input, "standing");
+            Marked<BootstrapStatus> standing = readMarked(STATUSES, input, "standing");
             long listHash = input.fixed();
             int format = input.count(Integer.MAX_VALUE);
             byte[] unused = input.raw(NONCE_BYTES);
@@ -214,7 +231,8 @@ final class Handshake {
             if (!isProved(proof, ACCEPTOR, peer, mine, hello, covered)) {
                 throw refused(Refusal.PROOF, peer);
             }
-            return new Welcome(bootstrapStatus, format);
+            self.generation().learn(standing.generation());
+            return new Welcome(standing.value(), format);
         } catch (MalformedDataException e) {
             throw new FrameException(Reason.MALFORMED, "invalid welcome: " + e.getMessage(), e);
         }
@@ -269,6 +287,10 @@ final class Handshake {
         byte[] proof = expect(reader, PROOF);
         check(isProved(proof, DIALER, peer, mine, hello, welcome) ? null : Refusal.PROOF, peer, writer);
         if (greeting.purpose() == Purpose.JOIN) {
+            check(
+                    self.generation().admits(peer.sender(), greeting.generation()) ? null : Refusal.GENERATION,
+                    peer,
+                    writer);
             check(admission.apply(peer), peer, writer);
         }
         writer.write(ACCEPTED, new byte[0]);
@@ -282,13 +304,13 @@ final class Handshake {
             if (input.fixed() != MAGIC) {
                 throw new FrameException(Reason.MALFORMED, "the greeting has another format");
             }
-            Purpose purpose = PeerMessageCodec.choose(PURPOSES, input, "purpose");
+            Marked<Purpose> purpose = readMarked(PURPOSES, input, "purpose");
             int target = input.count(Integer.MAX_VALUE);
             long listHash = input.fixed();
             int format = input.count(Integer.MAX_VALUE);
             byte[] unused = input.raw(NONCE_BYTES);
             input.end();
-            return new Hello(purpose, target, listHash, format);
+            return new Hello(purpose.value(), target, listHash, format, purpose.generation());
         } catch (MalformedDataException e) {
             throw new FrameException(Reason.MALFORMED, "invalid greeting: " + e.getMessage(), e);
         }
@@ -313,7 +335,7 @@ final class Handshake {
     private byte[] welcome(LinkIdentity peer, LinkIdentity mine, byte[] hello) {
         BinaryOutput output = new BinaryOutput(128);
         output.number(peer.sender());
-        output.octet(STATUSES.indexOf(self.bootstrapStatus().get()));
+        mark(output, STATUSES.indexOf(self.bootstrapStatus().get()));
         introduce(output);
         byte[] proof = proof(ACCEPTOR, mine, peer, hello, output.toByteArray());
         output.number(proof.length);
@@ -330,6 +352,23 @@ final class Handshake {
     }
 
     // ---- both sides
+
+    private void mark(BinaryOutput output, int position) {
+        long generation = self.generation().current();
+        output.octet(generation == 0 ? position : position | WITH_GENERATION);
+        if (generation != 0) {
+            output.fixed(generation);
+        }
+    }
+
+    private static <T> Marked<T> readMarked(List<T> values, BinaryInput input, String what) {
+        int octet = input.octet();
+        int position = octet & ~WITH_GENERATION;
+        if (position >= values.size()) {
+            throw new MalformedDataException("no " + what + " has the number " + position);
+        }
+        return new Marked<>(values.get(position), octet == position ? 0 : input.fixed());
+    }
 
     private static void refuse(FrameWriter writer, Refusal refusal) throws IOException {
         writer.write(REFUSED, new byte[] {(byte) refusal.number});

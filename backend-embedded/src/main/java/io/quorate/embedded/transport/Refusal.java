@@ -14,7 +14,11 @@ enum Refusal {
             6,
             "runs twice: another process with its id is connected. Stop the wrong one; if the other process has died, wait a moment"),
     OUTDATED(7, "runs twice: a process with its id that was started later is connected. Stop the wrong one"),
-    NOT_READY(8, "connected before this member takes part; it will try again");
+    NOT_READY(8, "connected before this member takes part; it will try again"),
+    GENERATION(
+            9,
+            "is on the other side of a recovery of the cluster. An empty member adapts in a moment; one with data from"
+                    + " before the recovery must stay stopped until its directory is deleted");
 
     final int number;
 

@@ -231,6 +231,7 @@ public final class TcpNetwork implements Network, Closeable {
             leaving.forEach(TcpTransport::reconnect);
             leaving.removeIf(TcpTransport::hasLeft);
             startDialling();
+            GenerationProbes.start(this, settings.members().generation().takeClaimants());
             long now = settings.now();
             if (now - nextNameCheck >= 0) {
                 nextNameCheck = now + NAME_CHECK_NANOS;
@@ -559,6 +560,23 @@ public final class TcpNetwork implements Network, Closeable {
                 answer.accept(Optional.of("the address " + address + " could not be checked: " + e));
             }
         });
+    }
+
+    /** Asks the other members whether the cluster was recovered, and waits for their answers for a short time. */
+    public void askForGenerations() {
+        GenerationProbes.await(
+                this,
+                settings.members().all().keySet().stream()
+                        .filter(id -> id != settings.member())
+                        .toList());
+    }
+
+    /** Closes the connections to all members. They connect again. */
+    public void disconnectAll() {
+        TcpTransport present = transport;
+        if (present != null) {
+            present.disconnectAll();
+        }
     }
 
     // ---- closing

@@ -224,6 +224,11 @@ final class TcpTransport implements Transport {
         return shut && unfinished.isEmpty();
     }
 
+    /** Breaks all connections. The member learns of each end as usual. */
+    void disconnectAll() {
+        unfinished.forEach(TcpLink::abort);
+    }
+
     // ---- called by threads that connect
 
     synchronized boolean isConnected(int member) {

@@ -39,6 +39,9 @@ final class ZnodeTree {
     final Set<Znode> spentContainers = new LinkedHashSet<>();
     final Set<Znode> unusedContainers = new LinkedHashSet<>();
     final Set<Znode> ttlNodes = new LinkedHashSet<>();
+    /** The exports in progress. */
+    final List<TreeExport> exports = new ArrayList<>();
+
     long nodes;
     long bytes;
 
@@ -125,7 +128,7 @@ final class ZnodeTree {
     /** Replaces the value of a node and returns the node. */
     Znode update(long index, long timeMillis, NodeChange.Updated change) {
         Znode node = get(change.path());
-        beforeChange(node);
+        beforeUpdate(node);
         subtractValue(node);
         bytes -= node.dataLength();
         node.setData(change.data());
@@ -139,7 +142,7 @@ final class ZnodeTree {
     /** Replaces the access list of a node and returns the node. */
     Znode permit(NodeChange.Permitted change) {
         Znode node = get(change.path());
-        beforeChange(node);
+        beforeUpdate(node);
         bytes -= node.sizeInBytes();
         node.access = change.access();
         node.aversion = PendingNode.nextVersion(node.aversion);
@@ -209,6 +212,21 @@ final class ZnodeTree {
             }
         }
         return null;
+    }
+
+    /** Raises the indexes of a node's own changes, and that of the last change of its children. */
+    void shift(Znode node, long own, long children) {
+        beforeChange(node);
+        node.czxid += own;
+        node.mzxid += own;
+        node.pzxid += children;
+    }
+
+    private void beforeUpdate(Znode node) {
+        for (int i = 0; i < exports.size(); i++) {
+            exports.get(i).beforeUpdate(node);
+        }
+        beforeChange(node);
     }
 
     private Znode get(String path) {

@@ -27,7 +27,7 @@ public record LogPoint(long epoch, long index, long hash) {
     }
 
     /** Returns whether a log that ends here is more recent than one that ends at {@code other}. */
-    boolean isAfter(LogPoint other) {
+    public boolean isAfter(LogPoint other) {
         return epoch != other.epoch ? epoch > other.epoch : index > other.index;
     }
 

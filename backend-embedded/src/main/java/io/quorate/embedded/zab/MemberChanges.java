@@ -97,7 +97,8 @@ final class MemberChanges {
     private @Nullable String refusal(MemberList present, MemberList next, MemberChange change) {
         int id = change.member();
         for (int other : present.members().keySet()) {
-            if (other != id && present.has(other, MemberList.Part.JOINING)) {
+            // After a recovery several members join, and each of them can be moved or removed.
+            if (!present.has(id, MemberList.Part.JOINING) && present.has(other, MemberList.Part.JOINING)) {
                 return "member " + other + " is still joining: wait until it votes, or remove it first";
             }
         }

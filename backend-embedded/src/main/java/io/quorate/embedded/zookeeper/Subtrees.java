@@ -1,5 +1,6 @@
 package io.quorate.embedded.zookeeper;
 
+import io.quorate.spi.Generation;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -31,9 +32,15 @@ record Subtrees(Set<String> tops) {
         return tops.contains(slash < 0 ? path : path.substring(0, slash));
     }
 
-    /** Returns whether the client may learn of a node. Every client knows the root and ZooKeeper's own nodes. */
+    /**
+     * Returns whether the client may learn of a node. Every client knows the root, its generation and ZooKeeper's own
+     * nodes.
+     */
     boolean shows(String path) {
-        return contains(path) || path.equals("/") || NodePath.isZooKeepers(path);
+        return contains(path)
+                || path.equals("/")
+                || NodePath.isZooKeepers(path)
+                || path.equals(Generation.KEY.toString());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.quorate.embedded.process;
 
+import io.quorate.embedded.ClusterRecovery;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -48,7 +49,9 @@ final class FaultInjection {
         /** Only in an ensemble that begins with an earlier release, see {@link Upgrade}. */
         UPGRADE_ONE(0),
         RETURN_ONE(0),
-        RETURN_TOO_LATE(0);
+        RETURN_TOO_LATE(0),
+        /** Loses acknowledged writes, so only the end of a round can have it: see {@link Round}. */
+        LOSE_QUORUM(0);
 
         private final int weight;
 
@@ -121,6 +124,7 @@ final class FaultInjection {
             case UPGRADE_ONE -> upgradeOne();
             case RETURN_ONE -> returnOne();
             case RETURN_TOO_LATE -> returnTooLate();
+            case LOSE_QUORUM -> loseQuorum();
             default -> throw new IllegalArgumentException("no fault " + kind);
         }
         ensemble.network().heal();
@@ -254,6 +258,31 @@ final class FaultInjection {
         long returned =
                 ensemble.status(victim).map(ProcessEnsemble.Status::applied).orElse(0L);
         awaitStatus(victim, status -> status.applied() > returned + 10, "does not apply what the others commit");
+    }
+
+    /** Follows the page "When data is lost". Against its advice, the lost members return with their directories. */
+    private void loseQuorum() throws Exception {
+        count("all members but one lost, and recovered");
+        int survivor = any();
+        Set<Integer> lost = others(Set.of(survivor));
+        // The lost members commit writes that the survivor lacks.
+        ensemble.network().refuse(Set.of(survivor), lost);
+        pause(2 * electionMillis);
+        for (int id : ensemble.ids()) {
+            ensemble.kill(id);
+        }
+        ensemble.network().heal();
+        try (ClusterRecovery recovery = ClusterRecovery.open(ensemble.data(survivor))) {
+            pause(SESSION_MILLIS);
+            long unused = recovery.complete();
+        }
+        ensemble.start(survivor);
+        awaitStatus(survivor, ProcessEnsemble.Status::serves, "does not serve after its recovery");
+        ensemble.startAndExpectRefusal(lost, "the cluster was recovered from another member");
+        for (int id : lost) {
+            ensemble.wipe(id);
+            ensemble.start(id);
+        }
     }
 
     // ---- the members

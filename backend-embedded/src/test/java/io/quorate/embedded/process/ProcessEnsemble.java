@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -269,6 +270,20 @@ final class ProcessEnsemble implements AutoCloseable {
             // Does not wait, but leaves no process behind.
             member.abandon();
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Starts some members together, and checks that each of them fails with a reason. */
+    void startAndExpectRefusal(Set<Integer> ids, String reason) throws Exception {
+        for (int id : ids) {
+            launch(id);
+        }
+        for (int id : ids) {
+            String answer = member(id).orElseThrow().started().get(START_SECONDS, TimeUnit.SECONDS);
+            kill(id);
+            if (answer.startsWith("started") || !Files.readString(log(id)).contains(reason)) {
+                throw new IllegalStateException("member " + id + " was not refused: " + answer + "; see " + log(id));
+            }
         }
     }
 }

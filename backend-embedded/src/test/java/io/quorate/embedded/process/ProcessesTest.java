@@ -55,7 +55,8 @@ class ProcessesTest {
                 Kind.HAND_OVER,
                 Kind.FILL_DISK,
                 Kind.DELAY,
-                Kind.HALF_OPEN);
+                Kind.HALF_OPEN,
+                Kind.LOSE_QUORUM);
     }
 
     @Test

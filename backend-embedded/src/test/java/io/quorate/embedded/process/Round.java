@@ -22,6 +22,7 @@ final class Round {
     private static final long ELECTION_MILLIS = 1_000;
     private static final long SETTLE_SECONDS = 60;
     private static final long POLL_MILLIS = 100;
+    private static final int LOCKS_AFTER_RECOVERY = 5;
 
     /**
      * The settings of a round.
@@ -37,6 +38,11 @@ final class Round {
 
         Plan(int members, long seed, long nanos, List<FaultInjection.Kind> kinds, int maxFaults) {
             this(members, seed, nanos, kinds, maxFaults, "");
+        }
+
+        /** Returns whether the quorum is lost after all other faults. Each round with random faults ends like that. */
+        boolean endsWithRecovery() {
+            return kinds.isEmpty() || kinds.contains(FaultInjection.Kind.LOSE_QUORUM);
         }
     }
 
@@ -129,9 +135,31 @@ final class Round {
             awaitLastConfiguration();
             awaitEndOfDeadSessions();
             judge();
+            if (violations.isEmpty() && plan.endsWithRecovery()) {
+                recoverUnderLoad();
+            }
         } catch (FaultInjection.NoProgressException e) {
             violations.add("liveness: " + e.getMessage());
         }
+    }
+
+    /** The committed sequence ends here, but the checks of locks and leaderships need none. */
+    private void recoverUnderLoad() throws Exception {
+        workload.start(plan.seed() + 1);
+        try {
+            injection.cause(FaultInjection.Kind.LOSE_QUORUM);
+            long limit = System.nanoTime() + TimeUnit.SECONDS.toNanos(SETTLE_SECONDS);
+            int before = workload.guarded().size();
+            while (workload.guarded().size() < before + LOCKS_AFTER_RECOVERY) {
+                if (System.nanoTime() - limit > 0) {
+                    throw new FaultInjection.NoProgressException("the recovered cluster grants no locks");
+                }
+                FaultInjection.pause(POLL_MILLIS);
+            }
+        } finally {
+            workload.stop();
+        }
+        judgeHeld();
     }
 
     private void causeFaults() throws Exception {
@@ -139,7 +167,10 @@ final class Round {
         FaultInjection.pause(1_000);
         for (int i = 0; System.nanoTime() - end < 0 && i < plan.maxFaults(); i++) {
             List<FaultInjection.Kind> kinds = plan.kinds();
-            injection.cause(kinds.isEmpty() ? FaultInjection.Kind.any(random) : kinds.get(i % kinds.size()));
+            FaultInjection.Kind kind = kinds.isEmpty() ? FaultInjection.Kind.any(random) : kinds.get(i % kinds.size());
+            if (kind != FaultInjection.Kind.LOSE_QUORUM) {
+                injection.cause(kind);
+            }
             committed.catchUp(ensemble);
             FaultInjection.pause(200 + random.nextInt(600));
         }

@@ -87,6 +87,7 @@ final class Workload {
      * Starts the clients: at each member, two that read and write and one that uses recipes; and those of ZooKeeper.
      */
     void start(long seed) {
+        over = false;
         for (int id = 1; id <= ensemble.size(); id++) {
             int at = id;
             start(seed, random -> run(at, false, random));

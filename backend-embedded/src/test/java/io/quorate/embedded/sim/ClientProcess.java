@@ -241,7 +241,9 @@ public final class ClientProcess {
     }
 
     private void interfere(@Nullable Interference interference) {
-        if (!dead && resident.session() instanceof ClientSession present) {
+        if (!dead
+                && resident.session() != null
+                && resident.session().unwrap(Session.class).orElseThrow() instanceof ClientSession present) {
             present.interfere(interference);
         }
     }

@@ -36,6 +36,9 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 class RecipeRoundTripsTest {
 
+    /** A server counts the persistent watch of a generation for the data and for the children. */
+    private static final int GENERATION_WATCHES = 2;
+
     private final List<AutoCloseable> opened = new ArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
 
@@ -192,8 +195,8 @@ class RecipeRoundTripsTest {
             proxies.add(proxy());
             waiting.add(what.of(client(proxies.get(i))).acquireAsync());
             awaitTickets(what.queue, i + 2);
-            // These are the watches of the waiters. The holder may have its own.
-            int watches = (i + 1) * (what.ownWatches + 1);
+            // Each client watches its generation. The rest are those of the waiters; the holder may have more.
+            int watches = (i + 2) * GENERATION_WATCHES + (i + 1) * (what.ownWatches + 1);
             await().until(() -> servers.watches() >= watches);
         }
         Recording atHolder = proxyOfHolder.startCounting();
@@ -262,7 +265,8 @@ class RecipeRoundTripsTest {
             awaitTickets("/read-write-locks/rw", i + 5);
         }
         // Each waiter watches its own ticket and the one that blocks it. The holder watches its own ticket.
-        await().until(() -> servers.watches() == 13 * 2 + 1);
+        // All 14 watch their generation.
+        await().until(() -> servers.watches() == 13 * 2 + 1 + 14 * GENERATION_WATCHES);
         List<Integer> ofOurs = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             Recording atWriters = proxyOfWriters.startCounting();

@@ -11,6 +11,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Set;
@@ -31,7 +32,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /** The command {@code quorate}, with the options that all its subcommands have. */
 @Command(
         name = "quorate",
-        description = "Runs commands under a lock, shows who holds what, and changes configurations.",
+        description = "Runs commands under a lock, shows who holds what, changes configurations, and takes backups.",
         mixinStandardHelpOptions = true,
         scope = ScopeType.INHERIT,
         subcommands = {
@@ -47,6 +48,10 @@ import picocli.CommandLine.UnmatchedArgumentException;
             TreeCommand.class,
             MembersCommand.class,
             MemberCommand.class,
+            BackupCommand.class,
+            RestoreCommand.class,
+            MoveCommand.class,
+            RecoverCommand.class,
             InspectCommand.class,
             ServeCommand.class,
             LogCommand.class
@@ -176,7 +181,7 @@ public final class QuorateCommand implements Runnable {
             Throwable cause = e instanceof CompletionException && e.getCause() != null ? e.getCause() : e;
             boolean isExpected = cause instanceof QuorateException
                     || cause instanceof IllegalArgumentException
-                    || cause instanceof IOException
+                    || (cause instanceof IOException && !(cause instanceof FileSystemException))
                     || cause instanceof UncheckedIOException;
             failed.getErr()
                     .println("quorate: " + Output.escaped(String.valueOf(isExpected ? cause.getMessage() : cause)));
@@ -206,16 +211,27 @@ public final class QuorateCommand implements Runnable {
 
     /** Opens a client. The caller closes it. */
     Quorate open() throws InterruptedException {
+        return opener.open(builder(), uri());
+    }
+
+    /** Returns a client without a session, because a namespace refuses sessions during a restore or a move. */
+    Quorate openLazily() {
+        return builder().openLazily(uri());
+    }
+
+    private String uri() {
         if (uri == null || uri.isEmpty()) {
             throw new IllegalArgumentException(
                     "name the backend with --uri or in QUORATE_URI, for example postgresql://app@localhost/shop or zookeeper://localhost:2181/shop");
         }
-        return opener.open(
-                Quorate.builder()
-                        .ownerName(owner == null ? defaultOwner() : owner)
-                        .namespace(Key.of(namespace))
-                        .sessionTimeout(sessionTimeout),
-                uri);
+        return uri;
+    }
+
+    private Quorate.Builder builder() {
+        return Quorate.builder()
+                .ownerName(owner == null ? defaultOwner() : owner)
+                .namespace(Key.of(namespace))
+                .sessionTimeout(sessionTimeout);
     }
 
     Duration sessionTimeout() {

@@ -343,7 +343,7 @@ final class InspectorTest {
             for (String section : sections) {
                 facts.answer(Map.of("section", section, "item", "shop"));
             }
-            assertThat(calls).anyMatch(call -> call.startsWith("watch"));
+            assertThat(calls).anyMatch(call -> call.startsWith("watch "));
             calls.clear();
 
             for (String section : sections) {
@@ -394,7 +394,7 @@ final class InspectorTest {
 
             members.complete(ensemble.backend().describe().join());
             thread.join(WAIT_LIMIT.toMillis());
-            assertThat(calls).noneMatch(call -> call.startsWith("watch"));
+            assertThat(calls).noneMatch(call -> call.startsWith("watch "));
         }
     }
 

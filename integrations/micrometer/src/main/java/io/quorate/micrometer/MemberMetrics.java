@@ -40,6 +40,14 @@ public final class MemberMetrics implements MeterBinder {
                 "Bytes that wait to be sent to other members",
                 own,
                 shown -> shown.metrics().getPendingBytes());
+        register(
+                registry,
+                "quorate.member.backup.age.seconds",
+                "Age of the newest scheduled backup",
+                own,
+                shown -> shown.metrics().getBackupAgeSeconds() < 0
+                        ? Double.NaN
+                        : shown.metrics().getBackupAgeSeconds());
         for (BackendView.Member other : member.describe().members()) {
             if (!other.name().equals(own)) {
                 register(

@@ -1,12 +1,15 @@
 package io.quorate.spring;
 
+import io.quorate.BackendUnavailableException.Reason;
 import io.quorate.Quorate;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.Ticker;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -29,11 +32,19 @@ final class CachedHealth {
      */
     record Report(boolean isUp, Map<String, Object> details, long atNanos) {}
 
+    /** Adds details that only some backends have. */
+    @FunctionalInterface
+    interface Details {
+        Map<String, Object> get();
+    }
+
     private final Quorate quorate;
+    private final List<Details> extras;
     private final Ticker ticker;
     private final AtomicReference<@Nullable Report> last = new AtomicReference<>();
 
-    CachedHealth(Quorate quorate, Ticker ticker) {
+    CachedHealth(Quorate quorate, List<Details> extras, Ticker ticker) {
+        this.extras = extras;
         this.quorate = quorate;
         this.ticker = ticker;
     }
@@ -58,7 +69,13 @@ final class CachedHealth {
             view.members()
                     .forEach(member ->
                             members.put(member.name(), member.role().name().toLowerCase(Locale.ROOT)));
-            return report(view.available(), Map.of("backend", view.kind(), "members", members));
+            Map<String, Object> details = new LinkedHashMap<>();
+            details.put("backend", view.kind());
+            details.put("members", members);
+            extras.forEach(extra -> details.putAll(extra.get()));
+            Optional<String> refusal = view.available() ? refusal() : Optional.empty();
+            refusal.ifPresent(why -> details.put("error", why));
+            return report(view.available() && refusal.isEmpty(), details);
         } catch (TimeoutException e) {
             return report(false, Map.of("error", "no answer within " + LIMIT_SECONDS + " s"));
         } catch (ExecutionException e) {
@@ -66,6 +83,18 @@ final class CachedHealth {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return report(false, Map.of("error", "interrupted"));
+        }
+    }
+
+    /** Returns why a backend that serves refuses this client's namespace. */
+    private Optional<String> refusal() throws InterruptedException {
+        try {
+            quorate.session().get(LIMIT_SECONDS, TimeUnit.SECONDS);
+            return Optional.empty();
+        } catch (ExecutionException | TimeoutException e) {
+            return Optional.ofNullable(e.getCause())
+                    .filter(cause -> Reason.MOVED.isReasonOf(cause) || Reason.RESTORING.isReasonOf(cause))
+                    .map(Throwable::getMessage);
         }
     }
 

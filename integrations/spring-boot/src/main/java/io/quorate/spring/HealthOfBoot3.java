@@ -2,6 +2,7 @@ package io.quorate.spring;
 
 import io.quorate.Quorate;
 import io.quorate.spi.Ticker;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.health.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;
@@ -18,8 +19,8 @@ class HealthOfBoot3 {
 
     @Bean
     @ConditionalOnMissingBean(name = "quorateHealthIndicator")
-    HealthIndicator quorateHealthIndicator(Quorate quorate) {
-        CachedHealth health = new CachedHealth(quorate, Ticker.system());
+    HealthIndicator quorateHealthIndicator(Quorate quorate, ObjectProvider<CachedHealth.Details> details) {
+        CachedHealth health = new CachedHealth(quorate, details.stream().toList(), Ticker.system());
         return () -> {
             CachedHealth.Report report = health.report();
             return (report.isUp() ? Health.up() : Health.down())

@@ -6,6 +6,9 @@ import io.quorate.spi.Backend;
 import io.quorate.spring.QuorateProperties.Start;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Objects;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -49,5 +52,17 @@ class MemberConfiguration {
     @Bean(destroyMethod = "close")
     Backend quorateBackend(EnsembleMember member) {
         return member.backend();
+    }
+
+    @Bean
+    CachedHealth.Details quorateMemberHealth(EnsembleMember member) {
+        return () -> {
+            Map<String, Object> details = new LinkedHashMap<>();
+            long age = member.metrics().getBackupAgeSeconds();
+            details.put(
+                    "backupAge", age < 0 ? "no backup" : Duration.ofSeconds(age).toString());
+            member.status().alert().ifPresent(alert -> details.put("alert", alert));
+            return details;
+        };
     }
 }

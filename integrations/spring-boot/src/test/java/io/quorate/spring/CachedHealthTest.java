@@ -16,13 +16,15 @@ final class CachedHealthTest {
         AtomicLong now = new AtomicLong();
         try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.inMemory(1).start();
                 Quorate quorate = Quorate.open(ensemble.backend())) {
-            CachedHealth health = new CachedHealth(quorate, now::get);
+            CachedHealth health = new CachedHealth(quorate, java.util.List.of(), now::get);
             assertThat(health.report().isUp()).isTrue();
             ensemble.kill(1);
 
             now.addAndGet(TimeUnit.SECONDS.toNanos(5) - 1);
             assertThat(health.report().isUp()).isTrue();
-            await().until(() -> !new CachedHealth(quorate, now::get).report().isUp());
+            await().until(() -> !new CachedHealth(quorate, java.util.List.of(), now::get)
+                    .report()
+                    .isUp());
             now.incrementAndGet();
             assertThat(health.report().isUp()).isFalse();
             // Closing a client without a quorum takes seconds.

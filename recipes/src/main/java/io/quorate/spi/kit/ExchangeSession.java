@@ -152,7 +152,7 @@ final class ExchangeSession implements Session {
 
     @Override
     public <T> Optional<T> unwrap(Class<T> type) {
-        return Optional.of(connection).filter(type::isInstance).map(type::cast);
+        return type.isInstance(connection) ? Optional.of(type.cast(connection)) : Session.super.unwrap(type);
     }
 
     // ---- operations
@@ -232,6 +232,18 @@ final class ExchangeSession implements Session {
     public Watch watch(Key key, Watch.Scope scope, WatchListener listener) {
         arguments.checkWatch(key, scope);
         ExchangeWatch watch = new ExchangeWatch(key, scope, listener, namespace);
+        post(new Backlog.Loading(watch));
+        return watch;
+    }
+
+    @Override
+    public Key location() {
+        return namespace.root();
+    }
+
+    @Override
+    public Watch watchAbsolute(Key key, WatchListener listener) {
+        ExchangeWatch watch = new ExchangeWatch(key, Watch.Scope.ENTRY, listener, new Namespace(Key.ROOT));
         post(new Backlog.Loading(watch));
         return watch;
     }

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
@@ -148,5 +149,14 @@ public abstract class RecipeContract implements BackendFixture.Factory {
     /** Skips the test in virtual time. */
     protected final void assumeRealTime() {
         Assumptions.assumeTrue(fixture.virtualTime().isEmpty(), "blocking calls need real time");
+    }
+
+    /** Returns the number of watches at the service, without those by which each client follows its generation. */
+    protected final int recipeWatches() {
+        int ofGenerations = clients.stream()
+                .flatMap(client -> Stream.ofNullable(client.context().openSession()))
+                .mapToInt(session -> session.location().segments().size() + 1)
+                .sum();
+        return fixture.audit().watches() - ofGenerations;
     }
 }

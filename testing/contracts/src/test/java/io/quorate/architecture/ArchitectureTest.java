@@ -29,7 +29,9 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
             // The default of the clock that stamps snapshots for display.
             "io.quorate.config.ConfigWatcher",
             // The default of the clock that due times are compared with.
-            "io.quorate.job.ScheduledJob");
+            "io.quorate.job.ScheduledJob",
+            // The default of the clock from which tokens continue after a restore.
+            "io.quorate.backup.BackupOptions");
     private static final Set<String> THREAD_OWNERS =
             Set.of("io.quorate.client.CallbackThreads", "io.quorate.spi.kit.SessionEventLoop");
 

@@ -145,7 +145,7 @@ final class BarrierOutageTest extends RecipeContract {
         eventually(() -> fixture().audit().equals(idle), "the party that gave up keeps nothing");
 
         List<CompletableFuture<Arrival>> entering = List.of(arrive(client, 2), arrive(client, 2));
-        assertThat(fixture().audit().watches()).isEqualTo(idle.watches() + 2);
+        assertThat(recipeWatches()).isEqualTo(2);
         entering.stream().map(each -> await(each).leaveAsync(LONG)).toList().forEach(this::await);
 
         eventually(() -> fixture().audit().equals(idle), "the parties that left keep nothing");
@@ -361,7 +361,7 @@ final class BarrierOutageTest extends RecipeContract {
     /** Opens the client whose requests the fields of this test record and alter. */
     private Quorate altered() {
         Backend backend = AlteredBackend.of(fixture().backend(), (operation, call) -> {
-            if (operation.equals("commit") || operation.startsWith("watch")) {
+            if (operation.equals("commit") || operation.startsWith("watch(")) {
                 requests.add(operation);
             }
             return faults.getOrDefault(operation, Supplier::get).apply(call);

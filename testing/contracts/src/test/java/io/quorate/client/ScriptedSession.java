@@ -295,6 +295,15 @@ public class ScriptedSession implements Session {
         return answer;
     }
 
+    /** No script restores a namespace. */
+    @Override
+    public Watch watchAbsolute(Key key, WatchListener listener) {
+        Watch watch = watch(key, Watch.Scope.ENTRY, listener);
+        watch.close();
+        listener.onBatch(new WatchBatch(0, true, false, List.of()));
+        return watch;
+    }
+
     @Override
     public Watch watch(Key key, Watch.Scope scope, WatchListener listener) {
         watched.put(key, requireNonNull(listener));

@@ -55,7 +55,8 @@ final class SessionSourceTest {
     void sessionIsOpenWhenItsCallersReceiveIt() {
         ScriptedSession session = new ScriptedSession();
         sessions.current()
-                .whenComplete((live, failure) -> reported.add("open: " + (sessions.openSession() == session)));
+                .whenComplete(
+                        (live, failure) -> reported.add("open: " + (live != null && sessions.openSession() == live)));
 
         backend.opened.get(0).complete(session);
 

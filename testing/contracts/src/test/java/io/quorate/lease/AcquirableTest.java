@@ -87,13 +87,13 @@ final class AcquirableTest extends ModelClients {
         lease.onLost(notified::add).close();
         Subscription requests = lease.onRevokeRequested(notified::add);
         settle();
-        int watches = fixture().audit().watches();
+        int watches = recipeWatches();
 
         requests.close();
         assertThat(client.lock("y").requestRevocation("x".repeat(Contended.MAX_REASON)))
                 .isOne();
         settle();
-        assertThat(fixture().audit().watches()).isEqualTo(watches - 2);
+        assertThat(recipeWatches()).isEqualTo(watches - 2);
         await(client.admin().evict(client.lock("y").view().holder().orElseThrow()));
         settle();
 

@@ -36,7 +36,7 @@ final class RefusalTest extends ModelClients {
 
         time().advance(MINUTE);
 
-        assertThat(fixture().audit().watches()).isZero();
+        assertThat(recipeWatches()).isZero();
     }
 
     @Test

@@ -68,6 +68,6 @@ final class WatchCountTest extends ModelClients {
     }
 
     private int watches() {
-        return fixture().audit().watches();
+        return recipeWatches();
     }
 }

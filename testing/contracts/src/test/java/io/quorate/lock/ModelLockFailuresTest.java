@@ -140,11 +140,12 @@ final class ModelLockFailuresTest {
         List<String> names =
                 IntStream.range(0, 1_000).mapToObj(Integer::toString).toList();
 
+        int watches = fixture.audit().watches();
         CompletableFuture<?> acquired = a.multiLock(names).acquireAsync();
 
         assertThatThrownBy(() -> fixture.await(acquired)).isInstanceOf(TooLargeException.class);
         fixture.time().advance(Duration.ofSeconds(1));
-        assertThat(fixture.audit().watches()).isZero();
+        assertThat(fixture.audit().watches()).isEqualTo(watches);
     }
 
     @Test

@@ -60,7 +60,7 @@ final class TaskFaultTest extends RecipeContract {
             await(queue.putAsync(Bytes.utf8("x".repeat(TaskStore.MAX_BYTES_HERE))));
         }
         await(queue.takeAsync());
-        int watches = fixture().audit().watches();
+        int watches = recipeWatches();
         requests.clear();
 
         for (int i = 0; i < 5; i++) {
@@ -69,7 +69,7 @@ final class TaskFaultTest extends RecipeContract {
 
         assertThat(requests).hasSize(5).containsOnly("commit");
         var unused = queue.takeAsync();
-        eventually(() -> fixture().audit().watches() == watches + 1, "the consumer watches the empty queue");
+        eventually(() -> recipeWatches() == watches + 1, "the consumer watches the empty queue");
     }
 
     @Test

@@ -208,7 +208,7 @@ final class CachingWatcherTest extends ModelClients {
         settle();
         assertThat(watcher.current()).isEqualTo("one");
         assertThat(watcher.isConnected()).isFalse();
-        assertThat(fixture().audit().watches()).isZero();
+        assertThat(recipeWatches()).isZero();
     }
 
     @Test
@@ -252,7 +252,7 @@ final class CachingWatcherTest extends ModelClients {
         settle();
 
         assertThatThrownBy(watcher::current).hasMessageContaining("its watcher is closed");
-        assertThat(fixture().audit().watches()).isZero();
+        assertThat(recipeWatches()).isZero();
     }
 
     @Test
@@ -260,7 +260,9 @@ final class CachingWatcherTest extends ModelClients {
         List<Runnable> endings = new ArrayList<>();
         Backend backend = AlteredBackend.intercepting(fixture().backend(), (target, method, arguments, call) -> {
             Object result = call.get();
-            if (result instanceof Watch opened && arguments.get(2) instanceof WatchListener listener) {
+            if (method.equals("watch")
+                    && result instanceof Watch opened
+                    && arguments.get(2) instanceof WatchListener listener) {
                 endings.add(() -> {
                     opened.close();
                     listener.onEnd(refusal());

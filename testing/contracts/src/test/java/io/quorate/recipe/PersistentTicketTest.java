@@ -17,6 +17,9 @@ import org.junit.jupiter.api.Test;
 
 final class PersistentTicketTest extends ModelClients {
 
+    /** Each client watches the generation of its namespace. */
+    private static final int GENERATION_WATCH = 1;
+
     private static final Bytes FIRST = Bytes.utf8("first");
     private static final Bytes SECOND = Bytes.utf8("second");
 
@@ -47,7 +50,7 @@ final class PersistentTicketTest extends ModelClients {
 
         fixture().expire(session(client));
         assertThat(valueOf(client, keyOf(ticket, 3))).contains(SECOND);
-        assertThat(fixture().audit()).isEqualTo(new ServiceState(1, 1, 1));
+        assertThat(fixture().audit()).isEqualTo(new ServiceState(1, 1, 1 + GENERATION_WATCH));
     }
 
     @Test
@@ -151,7 +154,7 @@ final class PersistentTicketTest extends ModelClients {
         time().advance(MINUTE);
 
         assertThat(ticket.close()).isCompleted();
-        assertThat(fixture().audit()).isEqualTo(new ServiceState(1, 0, 0));
+        assertThat(fixture().audit()).isEqualTo(new ServiceState(1, 0, GENERATION_WATCH));
     }
 
     @Test
@@ -206,6 +209,6 @@ final class PersistentTicketTest extends ModelClients {
         await(ticket.whenWritten());
 
         assertThat(valueOf(client, next)).contains(SECOND);
-        assertThat(fixture().audit().watches()).isOne();
+        assertThat(recipeWatches()).isOne();
     }
 }

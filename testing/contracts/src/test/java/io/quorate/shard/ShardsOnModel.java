@@ -53,7 +53,7 @@ abstract class ShardsOnModel extends RecipeContract {
             assertThat(host.timers).as("timers of %s", host.name).isEmpty();
         }
         pass(100);
-        assertThat(fixture().audit().watches()).isZero();
+        assertThat(recipeWatches()).isZero();
         assertThat(log.violations()).isEmpty();
     }
 

@@ -158,7 +158,8 @@ public abstract class GuardedBackendContract extends RecipeContract {
         GuardedBackend guard = guard(BY_MEMBERS.toBuilder()
                 .minimumServingMembers(members)
                 .maximumConnections(limit)
-                .describeInterval(SOON)
+                // A description that takes longer opens the guard for another reason.
+                .describeInterval(Duration.ofSeconds(2))
                 .build());
         Session session = open(guard);
         Quorate inside = open(guard, options("inside"));

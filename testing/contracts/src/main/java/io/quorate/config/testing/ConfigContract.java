@@ -445,7 +445,7 @@ public abstract class ConfigContract extends ConfigFaultContract {
         watcher.close();
         watcher.close();
 
-        eventually(() -> fixture().audit().watches() == 0, "its watch is gone");
+        eventually(() -> recipeWatches() == 0, "its watch is gone");
         eventually(() -> status(publisher).instances().isEmpty(), "its status is gone");
         assertThat(watcher.current().value().max()).isEqualTo(5);
         assertThat(watcher.isConnected()).isFalse();

@@ -101,7 +101,7 @@ abstract class ConfigFaultContract extends ConfigFileContract {
 
         eventually(() -> received.size() == 3, "each change arrives once");
         assertThat(received).containsExactly(5, 6, 7);
-        eventually(() -> fixture().audit().watches() == 1, "one watch is left");
+        eventually(() -> recipeWatches() == 1, "one watch is left");
     }
 
     @Test

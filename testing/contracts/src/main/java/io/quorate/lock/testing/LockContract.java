@@ -349,7 +349,7 @@ public abstract class LockContract extends LockFaultContract {
         eventually(() -> contenders(a).size() == 11, "all wait");
 
         eventually(
-                () -> fixture().audit().watches() == 11 + 1,
+                () -> recipeWatches() == 11 + 1,
                 "each ticket has one, its owner's; only the first of the ten that wait watches ahead");
         assertThat(holder.isHeld()).isTrue();
         waiting.forEach(one -> one.cancel(false));

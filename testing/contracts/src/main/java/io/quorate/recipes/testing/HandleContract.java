@@ -274,7 +274,7 @@ public abstract class HandleContract extends RecipeContract {
     final <T extends Watcher<?>> void currentThrowsBeforeTheFirstState(Handle<T> row) {
         Subscription silent = () -> {};
         Backend withoutBatches = AlteredBackend.of(
-                fixture().backend(), (operation, call) -> operation.startsWith("watch") ? silent : call.get());
+                fixture().backend(), (operation, call) -> operation.startsWith("watch(") ? silent : call.get());
 
         T watcher = row.create.apply(setup(open(withoutBatches, options("client"))));
 

@@ -99,7 +99,7 @@ public abstract class RefusalContract extends RecipeContract {
         if (isVirtual()) {
             // A breaker lives as long as its client.
             int kept = uses.get(0).label().equals("breaker") ? 1 : 0;
-            eventually(() -> fixture().audit().watches() <= kept, runs + " leaves no watch");
+            eventually(() -> recipeWatches() <= kept, runs + " leaves no watch");
         }
         await(client.closeAsync());
     }

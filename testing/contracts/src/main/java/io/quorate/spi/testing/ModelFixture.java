@@ -113,7 +113,7 @@ public final class ModelFixture implements BackendFixture {
 
     @Override
     public void loseNextRequest(Session session) {
-        ((ModelSession) session).loseNextRequest();
+        session.unwrap(ModelSession.class).orElseThrow().loseNextRequest();
     }
 
     @Override
@@ -138,7 +138,7 @@ public final class ModelFixture implements BackendFixture {
 
     @Override
     public void pause(Session session, Duration duration) {
-        ((ModelSession) session).eventLoop().pause(duration);
+        session.unwrap(ModelSession.class).orElseThrow().eventLoop().pause(duration);
     }
 
     @Override
@@ -166,6 +166,6 @@ public final class ModelFixture implements BackendFixture {
     }
 
     private static ModelLink link(Session session) {
-        return ((ModelSession) session).link();
+        return session.unwrap(ModelSession.class).orElseThrow().link();
     }
 }

@@ -238,16 +238,30 @@ final class ModelSession implements Session, ModelLink.Owner {
     }
 
     @Override
+    public Key location() {
+        return options().namespace();
+    }
+
+    @Override
+    public Watch watchAbsolute(Key key, WatchListener listener) {
+        return watch(new ModelNamespace(Key.ROOT), key, Watch.Scope.ENTRY, listener);
+    }
+
+    @Override
     public Watch watch(Key key, Watch.Scope scope, WatchListener listener) {
+        return watch(namespace, key, scope, listener);
+    }
+
+    private Watch watch(ModelNamespace seenFrom, Key key, Watch.Scope scope, WatchListener listener) {
         checkThread();
         if (scope != Watch.Scope.SUBTREE) {
             refuseRoot(key, "watched in this scope");
         }
-        namespace.absolute(key);
+        seenFrom.absolute(key);
         if (isOver()) {
             throw over();
         }
-        ModelWatch watch = new ModelWatch(this, service, namespace, nextNumber++, key, scope, listener);
+        ModelWatch watch = new ModelWatch(this, service, seenFrom, nextNumber++, key, scope, listener);
         watches.put(watch.number(), watch);
         eventLoop.execute(() -> {
             ModelConnection over = link.attached();
@@ -395,7 +409,7 @@ final class ModelSession implements Session, ModelLink.Owner {
 
     private void register(ModelWatch watch, ModelConnection over) {
         if (!watch.isClosed() && watch.sentOver(over)) {
-            Key key = namespace.absolute(watch.key());
+            Key key = watch.absolute();
             link.send(over, record -> service.register(record, watch.number(), key, watch.scope(), sink(watch, over)));
         }
     }

@@ -45,6 +45,10 @@ final class ModelWatch implements Watch {
         this.listener = listener;
     }
 
+    Key absolute() {
+        return namespace.absolute(key);
+    }
+
     long number() {
         return number;
     }

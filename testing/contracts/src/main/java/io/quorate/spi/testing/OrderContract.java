@@ -7,12 +7,16 @@ import io.quorate.Commit;
 import io.quorate.CommitFailedException;
 import io.quorate.CommitResult;
 import io.quorate.Entry;
+import io.quorate.Key;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
+import io.quorate.spi.Watch;
+import io.quorate.spi.WatchBatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -139,5 +143,29 @@ interface OrderContract extends ContractWorld {
         await(issued);
         assertRising(updates);
         assertThat(text(session, A)).isEqualTo("v" + (IN_FLIGHT - 1));
+    }
+
+    @Test
+    default void writesCompleteAfterEarlierBatchesFromTheRoot() {
+        Session outer = open();
+        Key below = fixture().namespace().resolve("inner");
+        Session inner =
+                open(fixture().options("inner").toBuilder().namespace(below).build());
+        Key watched = outer.location().resolve(A.toString());
+        List<WatchBatch> batches = new CopyOnWriteArrayList<>();
+        Watch watch = inner.watchAbsolute(watched, batches::add);
+        try (watch) {
+            eventually(() -> batches.size() == 1, "the first batch arrives");
+            assertThat(inner.location()).isEqualTo(outer.location().child("inner"));
+
+            create(outer, A, "first");
+            int beforeTicket = await(inner.enqueue(QUEUE, "w", null).thenApply(ticket -> batches.size()));
+            assertThat(beforeTicket).isEqualTo(2);
+            update(outer, A, "second");
+            Commit commit = Commit.builder().create(B, null).build();
+            int beforeCommit = await(inner.commit(commit).thenApply(result -> batches.size()));
+            assertThat(beforeCommit).isEqualTo(3);
+        }
+        assertThat(batches.get(2).changes()).extracting(WatchBatch.Change::key).containsExactly(watched);
     }
 }

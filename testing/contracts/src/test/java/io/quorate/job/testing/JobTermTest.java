@@ -349,7 +349,7 @@ final class JobTermTest extends JobContract {
         assertThat(Duration.ofNanos(time().ticker().nanos() - begun)).isLessThan(Duration.ofMillis(100));
         assertThat(host.pendingTimers()).isZero();
         passMillis(100);
-        assertThat(fixture().audit().watches()).isZero();
+        assertThat(recipeWatches()).isZero();
         assertThatThrownBy(job::start).isInstanceOf(IllegalStateException.class);
     }
 

@@ -99,14 +99,17 @@ public final class ArchitectureRules {
     /**
      * Returns the rule that a backend uses, of this project, only its own packages and those for backends: keys,
      * commits and exceptions, the backend interface, and the text helpers.
+     *
+     * @param clients the classes that may use the backend as an application does
      */
-    public static ArchRule backendsKnowNoRecipe(String ownPackages) {
+    public static ArchRule backendsKnowNoRecipe(String ownPackages, String... clients) {
         DescribedPredicate<JavaClass> forBackends = resideInAnyPackage(
                         ownPackages, "io.quorate", "io.quorate.spi..", "io.quorate.internal")
                 .and(not(isEntryPoint()));
         return noClasses()
                 .that()
                 .resideInAPackage(ownPackages)
+                .and(not(isOneOf(List.of(clients))))
                 .should()
                 .dependOnClassesThat(resideInAnyPackage("io.quorate..").and(not(forBackends)))
                 .because("recipes use backends, never the other way round: move what both need into io.quorate.spi");

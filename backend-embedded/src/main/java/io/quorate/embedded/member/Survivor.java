@@ -1,0 +1,201 @@
+package io.quorate.embedded.member;
+
+import io.quorate.embedded.log.CorruptStorageException;
+import io.quorate.embedded.log.DataDirLostException;
+import io.quorate.embedded.log.EnsembleMismatchException;
+import io.quorate.embedded.log.MemberStorage;
+import io.quorate.embedded.log.SnapshotFileWriter;
+import io.quorate.embedded.log.SnapshotInfo;
+import io.quorate.embedded.log.StorageConfig;
+import io.quorate.embedded.log.StorageException;
+import io.quorate.embedded.tree.RecoveredState;
+import io.quorate.embedded.tree.SnapshotWriter;
+import io.quorate.embedded.tree.StateMachine;
+import io.quorate.embedded.tree.Txn;
+import io.quorate.embedded.tree.TxnCodec;
+import io.quorate.embedded.zab.EpochPromise;
+import io.quorate.embedded.zab.LogPoint;
+import io.quorate.embedded.zab.LogRecord;
+import io.quorate.embedded.zab.MemberList;
+import io.quorate.embedded.zab.RecordType;
+import io.quorate.embedded.zab.Roster;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.LongSupplier;
+
+/**
+ * The directory of a stopped member, or of an ensemble in one process, from which a new cluster begins. It is locked
+ * while this object is open. Not thread-safe.
+ *
+ * <p>The member installs its own state at a much larger index, like a snapshot from a leader. It is the only voter, and
+ * the former voters may join with empty directories.
+ */
+public final class Survivor implements Closeable {
+
+    private static final int CHUNK_BYTES = 1 << 20;
+    private static final int READ_BYTES = 4 << 20;
+
+    private final EnsembleDirectory directory;
+    private final LongSupplier wallMillis;
+    private final UUID cluster;
+    private final int id;
+    private StateMachine state = new StateMachine();
+    private LogPoint end = LogPoint.GENESIS;
+    private long lastChangeMillis;
+    private long highestRevision;
+
+    private Survivor(EnsembleDirectory directory, LongSupplier wallMillis) throws IOException {
+        this.directory = directory;
+        this.wallMillis = wallMillis;
+        this.cluster = directory.open();
+        List<Integer> present = directory.startedMembers();
+        this.id = present.size() == 1 ? present.get(0) : 1;
+    }
+
+    /** Locks a directory and reads it. It repairs the traces of a crash as a start does, and changes nothing else. */
+    public static Survivor open(EnsembleDisks disks, LongSupplier wallMillis) throws IOException {
+        EnsembleDirectory directory = EnsembleDirectory.toRecover(disks);
+        try {
+            Survivor survivor = new Survivor(directory, wallMillis);
+            survivor.readFurthest();
+            return survivor;
+        } catch (IOException | RuntimeException e) {
+            directory.close();
+            throw e;
+        }
+    }
+
+    private void readFurthest() throws IOException {
+        StorageException failure =
+                new EnsembleMismatchException(directory.location() + " has no data; recover another member");
+        for (int member : directory.startedMembers()) {
+            try (MemberStorage storage = storage(member, true)) {
+                if (storage.log().end().isAfter(end)) {
+                    read(storage);
+                }
+            } catch (CorruptStorageException | DataDirLostException e) {
+                failure = e;
+            }
+        }
+        if (end.index() == 0) {
+            throw failure;
+        }
+    }
+
+    /** Opens the files of a member. Unless they are the only copy, it sets damaged ones aside. */
+    private MemberStorage storage(int member, boolean isOnlyCopy) throws IOException {
+        return MemberStorage.open(
+                directory.disks.member(member),
+                new StorageConfig(cluster, member, isOnlyCopy, false, wallMillis, directory.disks.limits()));
+    }
+
+    /** Applies all records. The last ones may not have been committed, which their clients cannot know either. */
+    private void read(MemberStorage storage) throws IOException {
+        Optional<SnapshotInfo> snapshot = storage.newestSnapshot();
+        state = snapshot.isPresent() ? DurableRecovery.load(storage, snapshot.get()) : new StateMachine();
+        end = storage.log().end();
+        while (state.appliedIndex() < end.index()) {
+            storage.log()
+                    .read(state.appliedIndex() + 1, end.index(), READ_BYTES)
+                    .forEach(this::apply);
+        }
+        RecoveredState examined = new RecoveredState(state);
+        highestRevision = examined.highestRevision();
+        lastChangeMillis = Math.max(lastChangeMillis, examined.lastChangeMillis());
+    }
+
+    private void apply(LogRecord record) {
+        Txn txn = record.type() == RecordType.TXN ? TxnCodec.decode(ByteBuffer.wrap(record.payload())) : new Txn.NoOp();
+        state.apply(record.index(), txn);
+        state.setRoster(state.roster().after(record));
+        if (txn instanceof Txn.Write write) {
+            lastChangeMillis = Math.max(lastChangeMillis, write.timeMillis());
+        }
+    }
+
+    /** Returns the id of the member that the directory will belong to. */
+    public int id() {
+        return id;
+    }
+
+    /** Returns the number of nodes without the root. */
+    public long entries() {
+        return state.nodes() - 1;
+    }
+
+    /** Returns the largest revision that a client has seen in the survivor's state. */
+    public long highestRevision() {
+        return highestRevision;
+    }
+
+    /** Returns the time of the last write, in milliseconds of a leader's clock; 0 if none is known. */
+    public long lastChangeMillis() {
+        return lastChangeMillis;
+    }
+
+    /** Returns the members of the new cluster. */
+    public MemberList members() {
+        SortedMap<Integer, MemberList.Entry> members = new TreeMap<>();
+        members.put(id, new MemberList.Entry(MemberList.Part.VOTER, "", ""));
+        state.roster().members(directory.initialIds()).members().forEach((member, old) -> {
+            MemberList.Part other = old.part() == MemberList.Part.OBSERVER ? old.part() : MemberList.Part.JOINING;
+            members.put(
+                    member,
+                    new MemberList.Entry(member == id ? MemberList.Part.VOTER : other, old.address(), old.identity()));
+        });
+        return new MemberList(members);
+    }
+
+    /**
+     * Begins the new cluster. After a failure, the directory is either unchanged or refuses to start until it is
+     * recovered again.
+     *
+     * @param index the first index of the new cluster, larger than {@link #highestRevision}
+     */
+    public void continueAt(long index) throws IOException {
+        Roster roster = new Roster(members(), Map.of(), state.roster().format());
+        StateMachine first = new RecoveredState(state).continueAt(index, wallMillis.getAsLong(), roster);
+        try (MemberStorage storage = storage(id, false)) {
+            long epoch = Math.max(end.epoch(), storage.meta().acceptedEpoch()) + 1;
+            SnapshotInfo info = new SnapshotInfo(new LogPoint(epoch, index, first.digest()), first.digest());
+            try (SnapshotFileWriter file = storage.beginReceiving(info)) {
+                write(first, file);
+                directory.beginRecovery(index);
+                storage.noteFormat(roster.format());
+                storage.accept(new EpochPromise(epoch, 0, 0, true));
+                LogPoint unused = storage.install(file);
+            }
+            storage.markResynchronized();
+        }
+        directory.endRecovery(id, index);
+    }
+
+    private static void write(StateMachine state, SnapshotFileWriter file) throws IOException {
+        try (SnapshotWriter snapshot = state.beginSnapshot()) {
+            while (!snapshot.isEnded()) {
+                int unused = snapshot.advance(CHUNK_BYTES);
+                for (byte[] chunk : snapshot.take()) {
+                    if (chunk.length > 0) {
+                        SnapshotChunks.write(file, chunk);
+                    }
+                }
+            }
+            file.finish();
+        } catch (IOException | RuntimeException e) {
+            file.abandon();
+            throw e;
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        directory.close();
+    }
+}

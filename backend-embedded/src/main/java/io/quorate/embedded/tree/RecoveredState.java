@@ -1,0 +1,91 @@
+package io.quorate.embedded.tree;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.Bytes;
+import io.quorate.embedded.zab.Roster;
+import io.quorate.spi.Generation;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Turns the state of a survivor into the first one of a new cluster, at a much larger index and without sessions.
+ *
+ * <p>The index alone then keeps tokens rising. So it adds the offset of each restored {@link Generation} to the indexes
+ * of the nodes below it, and sets that offset to 0. Clients see the same revisions as before.
+ */
+public final class RecoveredState {
+
+    private final StateMachine state;
+    private final ZnodeTree tree;
+    private final Map<Znode, Generation> generations = new HashMap<>();
+    private long lastChangeMillis;
+
+    /** Examines a state, which {@link #continueAt} destroys. */
+    public RecoveredState(StateMachine state) {
+        this.state = state;
+        this.tree = state.tree;
+        for (Znode node = tree.root; node != null; node = ZnodeTree.following(node, true)) {
+            lastChangeMillis = Math.max(lastChangeMillis, node.mtime);
+            byte[] value = node.name.equals(Generation.KEY.name()) ? node.data() : null;
+            Optional<Generation> generation = value == null ? Optional.empty() : Generation.parse(Bytes.of(value));
+            if (generation.isPresent()) {
+                generations.put(requireNonNull(node.parent), generation.get());
+            }
+        }
+    }
+
+    /** Returns the largest revision that a client has seen in this state. */
+    public long highestRevision() {
+        return state.appliedIndex()
+                + generations.values().stream()
+                        .mapToLong(Generation::offset)
+                        .max()
+                        .orElse(0);
+    }
+
+    /** Returns the time of the last change that the nodes show, in milliseconds of a leader's clock; 0 if none. */
+    public long lastChangeMillis() {
+        return lastChangeMillis;
+    }
+
+    /**
+     * Returns the new state.
+     *
+     * @param index larger than {@link #highestRevision}
+     */
+    public StateMachine continueAt(long index, long nowMillis, Roster roster) {
+        long last = state.appliedIndex();
+        for (SessionRecord session : state.sessions.all()) {
+            session.ephemerals.forEach(node -> tree.delete(last, node.path()));
+        }
+        generations.forEach((namespace, old) -> {
+            Generation plain = new Generation(old.state(), 0, old.start(), old.source(), old.location());
+            String path = (namespace == tree.root ? "" : namespace.path()) + Generation.KEY;
+            if (tree.find(path) != null) {
+                tree.update(
+                        last,
+                        nowMillis,
+                        new NodeChange.Updated(path, plain.format().toByteArray()));
+            }
+        });
+        shift(tree.root, 0);
+        // A second recovery must not count the time before this one again.
+        tree.update(index, nowMillis, new NodeChange.Updated(Paths.ROOT, tree.root.data()));
+        StateMachine continued = new StateMachine(index, tree, new SessionTable(), roster);
+        continued.checkInvariants();
+        return continued;
+    }
+
+    private void shift(Znode node, long offset) {
+        long below = Math.max(
+                offset, generations.getOrDefault(node, Generation.FIRST).offset());
+        if (below > 0) {
+            tree.shift(node, offset, below);
+        }
+        for (Znode child = node.firstChild(); child != null; child = child.next) {
+            shift(child, below);
+        }
+    }
+}

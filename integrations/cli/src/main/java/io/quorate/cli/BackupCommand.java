@@ -1,0 +1,71 @@
+package io.quorate.cli;
+
+import io.quorate.Quorate;
+import io.quorate.backup.BackupOptions;
+import io.quorate.backup.BackupSummary;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** Writes a backup. */
+@Command(
+        name = "backup",
+        description = "Writes all persistent entries of one revision into a file, while clients work.",
+        footer = {"", "The file contains the secrets of configurations.", "Example: quorate backup shop.backup"})
+final class BackupCommand implements Callable<Integer> {
+
+    @ParentCommand
+    @SuppressWarnings("NullAway.Init")
+    private QuorateCommand parent;
+
+    @Mixin
+    private Dialog dialog = new Dialog();
+
+    @Parameters(paramLabel = "FILE", description = "The file to write.")
+    @SuppressWarnings("NullAway.Init")
+    private Path file;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        BackupOptions options = BackupOptions.builder()
+                .progress(dialog::report)
+                .confirmation(dialog::confirm)
+                .build();
+        try (Quorate quorate = parent.openLazily()) {
+            BackupSummary summary = quorate.admin().backup(file, options);
+            if (summary.entries() == 0) {
+                dialog.say("note: the backup is empty. If you expected entries, check the URI and the namespace");
+            }
+            print(summary, parent.output());
+        }
+        return 0;
+    }
+
+    static void print(BackupSummary summary, Output output) {
+        Map<String, Object> item = new LinkedHashMap<>();
+        item.put("id", summary.id());
+        item.put("namespace", summary.namespace().toString());
+        item.put("taken", summary.takenAt());
+        item.put("revision", summary.revision());
+        item.put("entries", summary.entries());
+        item.put("accessLists", summary.accessLists());
+        item.put("omitted", summary.omitted());
+        List<Map<String, Object>> roots = new ArrayList<>();
+        summary.entriesByRoot().forEach((root, entries) -> {
+            Map<String, Object> row = new LinkedHashMap<>();
+            row.put("key", "/" + root);
+            row.put("entries", entries);
+            roots.add(row);
+        });
+        item.put("content", roots);
+        output.item(item);
+    }
+}

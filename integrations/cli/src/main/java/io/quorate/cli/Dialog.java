@@ -1,0 +1,76 @@
+package io.quorate.cli;
+
+import io.quorate.backup.Progress;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.charset.Charset;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Shows the progress of a long command, and asks the operator before data is lost. */
+final class Dialog {
+
+    private static final long REPORT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    @Spec(Spec.Target.MIXEE)
+    @SuppressWarnings("NullAway.Init")
+    private CommandSpec spec;
+
+    @Option(names = "--yes", description = "Accepts each loss of data instead of asking.")
+    private boolean yes;
+
+    private final BufferedReader answers =
+            new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset()));
+    private Progress.@Nullable Step lastStep;
+    private long lastReport;
+
+    /** Names a loss, and returns whether the operator accepts it. */
+    boolean confirm(String loss) {
+        if (yes) {
+            say("accepted with --yes: " + loss);
+            return true;
+        }
+        say("If you continue, " + loss + ". Type yes to continue:");
+        try {
+            String answer = answers.readLine();
+            if (answer == null) {
+                say("There is no answer. In a script, give --yes.");
+            }
+            return answer != null && answer.strip().equalsIgnoreCase("yes");
+        } catch (IOException e) {
+            throw new UncheckedIOException("the answer cannot be read; give --yes", e);
+        }
+    }
+
+    /** Prints a line for each new step, and one every two seconds. */
+    void report(Progress progress) {
+        long now = System.nanoTime();
+        if (progress.step() == lastStep && now - lastReport < REPORT_INTERVAL_NANOS) {
+            return;
+        }
+        lastStep = progress.step();
+        lastReport = now;
+        String count = progress.done() + (progress.total() == 0 ? "" : " of " + progress.total());
+        say(
+                switch (progress.step()) {
+                    case READING -> "reading entries: " + count;
+                    case SAVING -> "saving entries: " + count;
+                    case WAITING_FOR_HOLDERS -> "waiting for clients to release their leases: " + count;
+                    case DELETING -> "deleted " + count + " entries";
+                    case RESTORING -> "wrote " + count + " entries";
+                    case WAITING_FOR_OLD_SESSIONS -> "waiting for the old leases to end: " + count + " s";
+                });
+    }
+
+    void say(String line) {
+        PrintWriter messages = spec.commandLine().getErr();
+        messages.println(Output.escaped(line));
+        messages.flush();
+    }
+}

@@ -1,0 +1,103 @@
+package io.quorate.cli;
+
+import io.quorate.backup.Progress;
+import io.quorate.embedded.ClusterRecovery;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** Makes a new cluster from one data directory. */
+@Command(
+        name = "recover",
+        description =
+                "Makes a new cluster from the directory of one stopped member, a restored copy of it, or embedded:DIR.",
+        footer = {
+            "",
+            "Stop all members first, and recover only one directory. Start the others with empty directories.",
+            "Example: quorate recover /var/lib/orders/data"
+        })
+final class RecoverCommand implements Callable<Integer> {
+
+    @ParentCommand
+    @SuppressWarnings("NullAway.Init")
+    private QuorateCommand parent;
+
+    @Mixin
+    private Dialog dialog = new Dialog();
+
+    @Parameters(paramLabel = "DIRECTORY", description = "The data directory.")
+    private String directory = "";
+
+    @Option(names = "--check", description = "Only shows what the directory has.")
+    private boolean check;
+
+    @Option(
+            names = "--clients-stopped",
+            description = "States that no client runs, so that there is no need to wait for leases to end.")
+    private boolean clientsStopped;
+
+    @Option(
+            names = "--longest-session-timeout",
+            paramLabel = "TIME",
+            defaultValue = "60s",
+            description =
+                    "The longest session timeout of all clients. The default is 60s, the longest that members grant.")
+    private Duration longestSessionTimeout = Duration.ZERO;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        try (ClusterRecovery recovery = ClusterRecovery.open(Path.of(directory.replaceFirst("^embedded:", "")))) {
+            Map<String, Object> found = new LinkedHashMap<>();
+            found.put("member", recovery.member());
+            found.put("revision", recovery.revision());
+            found.put("entries", recovery.entries());
+            recovery.lastWrite().ifPresent(time -> found.put("lastWrite", time));
+            if (!check) {
+                if (!dialog.confirm(loss(recovery))) {
+                    dialog.say("quorate: nothing was changed");
+                    return QuorateCommand.FAILED;
+                }
+                waitForOldSessions();
+                found.put("tokensAbove", recovery.complete());
+                dialog.say(nextSteps(recovery));
+            }
+            parent.output().item(found);
+            return 0;
+        } catch (IllegalStateException e) {
+            dialog.say("quorate: " + e.getMessage());
+            return QuorateCommand.FAILED;
+        }
+    }
+
+    private static String loss(ClusterRecovery recovery) {
+        return "a new cluster begins with the " + recovery.entries() + " entries of member " + recovery.member()
+                + " at revision " + recovery.revision()
+                + recovery.lastWrite().map(time -> ", last written at " + time).orElse("")
+                + ". Later writes that only other members have are lost, and so are all sessions."
+                + " All members of the old cluster must be stopped";
+    }
+
+    private void waitForOldSessions() throws InterruptedException {
+        long seconds =
+                clientsStopped ? 0 : longestSessionTimeout.plusMillis(999).toSeconds();
+        for (long done = 0; done < seconds; done++) {
+            dialog.report(new Progress(Progress.Step.WAITING_FOR_OLD_SESSIONS, done, seconds));
+            TimeUnit.SECONDS.sleep(1);
+        }
+    }
+
+    private static String nextSteps(ClusterRecovery recovery) {
+        return "Start member " + recovery.member() + " with this directory. "
+                + (recovery.otherMembers().isEmpty()
+                        ? "To add more members, use quorate member add."
+                        : "Then start the members " + recovery.otherMembers() + " with empty directories.");
+    }
+}

@@ -1,0 +1,48 @@
+package io.quorate.cli;
+
+import io.quorate.backup.BackupOptions;
+import io.quorate.backup.RestoreResult;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of the commands that write into a namespace. */
+final class TargetOptions {
+
+    @Option(names = "--replace", description = "Deletes the entries that the target has. By default it must be empty.")
+    private boolean replace;
+
+    @Option(
+            names = "--clients-stopped",
+            description = "States that no client runs, so that there is no need to wait for leases to end.")
+    private boolean clientsStopped;
+
+    @Option(
+            names = "--longest-session-timeout",
+            paramLabel = "TIME",
+            description =
+                    "The longest session timeout of all clients. The default is 60s, or more if the backend knows of more.")
+    private @Nullable Duration longestSessionTimeout;
+
+    BackupOptions.Builder with(Dialog dialog) {
+        BackupOptions.Builder options = BackupOptions.builder()
+                .progress(dialog::report)
+                .confirmation(dialog::confirm)
+                .replace(replace)
+                .clientsStopped(clientsStopped);
+        if (longestSessionTimeout != null) {
+            options.longestSessionTimeout(longestSessionTimeout);
+        }
+        return options;
+    }
+
+    static void print(RestoreResult result, Dialog dialog, Output output) {
+        result.notes().forEach(note -> dialog.say("note: " + note));
+        Map<String, Object> item = new LinkedHashMap<>();
+        item.put("entries", result.entries());
+        item.put("tokensAbove", result.revision());
+        output.item(item);
+    }
+}

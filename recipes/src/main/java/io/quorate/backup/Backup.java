@@ -1,0 +1,125 @@
+package io.quorate.backup;
+
+import io.quorate.BackendUnavailableException;
+import io.quorate.Bytes;
+import io.quorate.Entry;
+import io.quorate.Key;
+import io.quorate.spi.Export;
+import io.quorate.spi.Generation;
+import io.quorate.spi.TicketName;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+
+/** Copies the persistent entries of a namespace into a file. */
+final class Backup {
+
+    /** A lost connection ends an export. */
+    private static final int MAX_ATTEMPTS = 3;
+
+    private static final int REPORT_INTERVAL = 1000;
+
+    /** The content of the file, and the tickets that existed while it was taken. */
+    record Taken(BackupFile.Content content, Survey survey) {}
+
+    private final OpenNamespace source;
+    private final Backups.Recipes recipes;
+    private final BackupOptions options;
+    private final Optional<Path> spoolDirectory;
+
+    Backup(OpenNamespace source, Backups.Recipes recipes, BackupOptions options, Optional<Path> spoolDirectory) {
+        this.source = source;
+        this.recipes = recipes;
+        this.options = options;
+        this.spoolDirectory = spoolDirectory;
+    }
+
+    /** Fills an empty file, and reads it back. */
+    Taken writeTo(BackupFile file) throws IOException, InterruptedException {
+        for (int attempt = 1; ; attempt++) {
+            try (Spool spool = new Spool(PrivateFiles.temporary(spoolDirectory))) {
+                Survey survey = write(file, spool);
+                return new Taken(file.read((item, isPortable) -> {}), survey);
+            } catch (BackendUnavailableException e) {
+                if (attempt == MAX_ATTEMPTS || e.reason() == BackendUnavailableException.Reason.RESTORING) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private Survey write(BackupFile file, Spool spool) throws IOException, InterruptedException {
+        Instant takenAt = options.now();
+        // The read also lets a lagging server catch up.
+        Generation generation = source.marker().generation().below(source.outer());
+        if (generation.state() == Generation.State.RESTORING) {
+            generation.ensureActive();
+        }
+        Survey survey = Survey.of(source, options, spool::add);
+        long revision = Math.max(source.marker().revision(), survey.highestRevision);
+        Duration sessionTimeout = source.longestSessionTimeout();
+
+        BackupFile.Writer writer = file.new Writer();
+        long omitted = copy(spool, survey, writer);
+        writer.finish(new BackupFile.Origin(
+                source.session.location(),
+                takenAt,
+                revision + survey.largestOffset(source.outer()),
+                source.support.leapAfter(revision, takenAt),
+                sessionTimeout,
+                omitted + survey.omitted));
+        return survey;
+    }
+
+    /** Writes the final state of each entry once. Returns the number of entries that no restore could create. */
+    private long copy(Spool spool, Survey survey, BackupFile.Writer writer) throws IOException {
+        spool.sort();
+        Set<Key> corrected = new HashSet<>();
+        long omitted = 0;
+        for (int i = 0; i < spool.count(); i++) {
+            Export.Item read = spool.get(i);
+            Entry entry = read.entry();
+            Optional<Export.Item> correction = survey.corrections.get(entry.key());
+            Optional<Export.Item> current = correction == null
+                    ? Optional.of(read)
+                    : correction.filter(item ->
+                            item.entry().createRevision() == entry.createRevision() && corrected.add(entry.key()));
+            if (entry.key().segments().stream().anyMatch(TicketName::isReserved)) {
+                omitted++;
+            } else if (current.isPresent() && isData(current.get(), survey)) {
+                write(current.get(), survey, writer);
+            }
+            if (i % REPORT_INTERVAL == 0) {
+                options.report(Progress.Step.SAVING, i, spool.count());
+            }
+        }
+        return omitted;
+    }
+
+    private boolean isData(Export.Item item, Survey survey) {
+        Key key = item.entry().key();
+        if (key.name().equals(Generation.KEY.name())) {
+            // A restore gives all namespaces a new generation, but one that has moved away must stay closed.
+            Generation nested = survey.generations.get(key.parent().orElseThrow());
+            return nested == null || nested.state() != Generation.State.ACTIVE;
+        }
+        return !item.accessList().isEmpty() || !recipes.isUnusedQueue(item.entry());
+    }
+
+    private void write(Export.Item item, Survey survey, BackupFile.Writer writer) throws IOException {
+        Entry entry = survey.generationOf(item.entry().key(), source.outer()).toClient(item.entry());
+        Optional<Bytes> portable = recipes.portableValue().apply(entry);
+        Entry saved = new Entry(
+                entry.key(),
+                portable.orElse(entry.value()),
+                entry.createRevision(),
+                entry.modRevision(),
+                null,
+                entry.createdAt());
+        writer.visit(new Export.Item(saved, item.accessList()), portable.isPresent());
+    }
+}

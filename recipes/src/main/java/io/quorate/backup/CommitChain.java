@@ -1,0 +1,191 @@
+package io.quorate.backup;
+
+import io.quorate.BackendUnavailableException;
+import io.quorate.Bytes;
+import io.quorate.Commit;
+import io.quorate.CommitFailedException;
+import io.quorate.CommitResult;
+import io.quorate.Entry;
+import io.quorate.Guard;
+import io.quorate.Key;
+import io.quorate.Op;
+import io.quorate.spi.Generation;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies many operations in order, with several commits in flight.
+ *
+ * <p>Each commit deletes the step entry that the commit before it has created, and creates the next one. So a commit
+ * cannot overtake one that failed. Each commit also requires the entry of its run, which a later restore deletes to
+ * stop this one. All these entries are children of the generation's entry.
+ *
+ * <p>Other programs may write to the namespace meanwhile, such as a ZooKeeper client that connects and creates its
+ * parents. The chain therefore adapts an operation that finds another state than expected.
+ */
+final class CommitChain {
+
+    private static final int MAX_IN_FLIGHT = 16;
+    private static final int MAX_BYTES = 200 << 10;
+    private static final long BYTES_PER_OPERATION = 100;
+
+    /** The guard, and the two operations on steps. */
+    private static final int OWN_PARTS = 3;
+
+    private static final int OWN_OPERATIONS = 2;
+    private static final int MAX_REFUSALS = 20;
+    private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+
+    /** Operations that one commit applies. */
+    private static final class Batch {
+        final long step;
+        final List<Op> ops = new ArrayList<>();
+        CompletableFuture<CommitResult> result = new CompletableFuture<>();
+        long bytes;
+
+        Batch(long step) {
+            this.step = step;
+        }
+    }
+
+    private final OpenNamespace target;
+    private final String run;
+    private final Deque<Batch> inFlight = new ArrayDeque<>();
+
+    /** The last entry that the open batch creates below each parent. */
+    private final Map<Key, Entry> lastChildren = new HashMap<>();
+
+    private Batch open = new Batch(0);
+    private int refusals;
+
+    /** Creates a chain whose name no earlier one in the namespace had. */
+    CommitChain(OpenNamespace target, String run) {
+        this.target = target;
+        this.run = run;
+    }
+
+    /** Adds the creation of the chain's own entries to a commit. */
+    Commit.Builder begin(Commit.Builder commit) {
+        return commit.create(runKey(), null).create(stepKey(0), null);
+    }
+
+    /** Returns whether a child of the generation's entry is that of a run. */
+    static boolean isRun(Key key) {
+        return key.name().startsWith("run-");
+    }
+
+    Key runKey() {
+        return Generation.KEY.child("run-" + run);
+    }
+
+    private Key stepKey(long step) {
+        return Generation.KEY.child("step-" + run + "-" + step);
+    }
+
+    /** Creates an entry after its older siblings. A backend lists those of one commit by their keys. */
+    void create(Entry entry) throws InterruptedException {
+        Key parent = entry.key().parent().orElseThrow();
+        Entry sibling = lastChildren.get(parent);
+        if (sibling != null && sibling.key().compareTo(entry.key()) > 0) {
+            send();
+        }
+        add(new Op.Create(entry.key(), entry.value(), Op.Lifetime.PERSISTENT), entry.value());
+        lastChildren.put(parent, entry);
+    }
+
+    void update(Entry entry) throws InterruptedException {
+        add(new Op.Update(entry.key(), entry.value(), Op.ANY_REVISION), entry.value());
+    }
+
+    void delete(Key key) throws InterruptedException {
+        add(new Op.Delete(key, Op.ANY_REVISION), null);
+    }
+
+    private void add(Op op, @Nullable Bytes value) throws InterruptedException {
+        long bytes = BYTES_PER_OPERATION + op.key().sizeInBytes() + (value == null ? 0 : value.size());
+        if (open.ops.size() + OWN_PARTS >= target.session.capabilities().maxCommitSize()
+                || open.bytes + bytes > MAX_BYTES) {
+            send();
+        }
+        open.ops.add(op);
+        open.bytes += bytes;
+    }
+
+    /** Waits until all operations are applied. */
+    void flush() throws InterruptedException {
+        send();
+        while (!inFlight.isEmpty()) {
+            awaitOldest();
+        }
+    }
+
+    private void send() throws InterruptedException {
+        if (open.ops.isEmpty()) {
+            return;
+        }
+        while (inFlight.size() == MAX_IN_FLIGHT) {
+            awaitOldest();
+        }
+        commit(open);
+        inFlight.add(open);
+        open = new Batch(open.step + 1);
+        lastChildren.clear();
+    }
+
+    private void commit(Batch batch) {
+        Commit.Builder commit = Commit.builder()
+                .guard(Guard.exists(runKey()))
+                .delete(stepKey(batch.step))
+                .create(stepKey(batch.step + 1), null);
+        batch.ops.forEach(commit::op);
+        batch.result = target.session.commit(commit.build());
+    }
+
+    private void awaitOldest() throws InterruptedException {
+        Batch oldest = inFlight.element();
+        try {
+            target.await("writing entries", oldest.result::copy);
+            inFlight.remove();
+            refusals = 0;
+            return;
+        } catch (CommitFailedException e) {
+            adapt(oldest, e);
+        } catch (BackendUnavailableException e) {
+            if (e.reason() == BackendUnavailableException.Reason.STORAGE_FULL || ++refusals > MAX_REFUSALS) {
+                throw e;
+            }
+            target.pause(RETRY_DELAY);
+        }
+        for (Batch failed : inFlight) {
+            target.await("writing entries", () -> failed.result.handle((done, failure) -> true));
+        }
+        inFlight.forEach(this::commit);
+    }
+
+    private static void adapt(Batch batch, CommitFailedException failure) {
+        int index = failure.index() - OWN_OPERATIONS;
+        if (index < 0) {
+            throw OpenNamespace.takenOver();
+        }
+        Op op = batch.ops.get(index);
+        CommitFailedException.Reason reason = failure.reason();
+        if (op instanceof Op.Create create && reason == CommitFailedException.Reason.KEY_EXISTS) {
+            batch.ops.set(index, new Op.Update(op.key(), create.value(), Op.ANY_REVISION));
+        } else if (op instanceof Op.Update update && reason == CommitFailedException.Reason.NO_SUCH_KEY) {
+            batch.ops.set(index, new Op.Create(op.key(), update.value(), Op.Lifetime.PERSISTENT));
+        } else if (op instanceof Op.Delete && reason == CommitFailedException.Reason.HAS_CHILDREN) {
+            batch.ops.set(index, new Op.Update(op.key(), null, Op.ANY_REVISION));
+        } else if (op instanceof Op.Delete) {
+            batch.ops.remove(index);
+        } else {
+            throw failure;
+        }
+    }
+}

@@ -1,0 +1,16 @@
+package io.quorate.backup;
+
+import static io.quorate.internal.Printable.printable;
+
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/** A file is no complete and intact backup in a format that this release reads. The message says which. */
+public final class DamagedBackupException extends IOException {
+
+    private static final long serialVersionUID = 1L;
+
+    DamagedBackupException(String message, @Nullable Throwable cause) {
+        super(printable(message), cause);
+    }
+}

@@ -1,0 +1,97 @@
+package io.quorate.backup;
+
+import io.quorate.Entry;
+import io.quorate.Key;
+import io.quorate.spi.Export;
+import io.quorate.spi.Generation;
+import io.quorate.spi.TicketName;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Sorts the exported entries of a namespace into data, tickets and generations, and passes the data on. */
+final class Survey {
+
+    /** The nodes that the ZooKeeper adapter keeps in a namespace below this one. */
+    private static final Pattern OF_ADAPTER = Pattern.compile("/quorate/(sessions|incarnations)(/[^/]+)?$");
+
+    /** Receives the persistent entries. */
+    @FunctionalInterface
+    interface DataReader {
+        void read(Export.Item item) throws IOException;
+    }
+
+    final List<Key> tickets = new ArrayList<>();
+
+    /** The generations of this namespace and of those below it, by the keys of the namespaces. */
+    final Map<Key, Generation> generations = new HashMap<>();
+
+    /** The final state of the entries that changed while they were read. */
+    final Map<Key, Optional<Export.Item>> corrections = new HashMap<>();
+
+    long omitted;
+    long highestRevision;
+
+    private long count;
+
+    private Survey() {}
+
+    /** Reads a namespace. The reader sees an entry again if it has changed meanwhile. */
+    static Survey of(OpenNamespace namespace, BackupOptions options, DataReader reader)
+            throws IOException, InterruptedException {
+        Survey survey = new Survey();
+        namespace.export(page -> {
+            for (Export.Item item : page.items()) {
+                survey.add(item, reader);
+            }
+            survey.corrections.putAll(page.corrections());
+            for (Optional<Export.Item> correction : page.corrections().values()) {
+                if (correction.isPresent()) {
+                    survey.add(correction.get(), reader);
+                }
+            }
+            survey.omitted += page.omitted();
+            survey.count += page.items().size();
+            options.report(Progress.Step.READING, survey.count, 0);
+        });
+        return survey;
+    }
+
+    private void add(Export.Item item, DataReader reader) throws IOException {
+        Entry entry = item.entry();
+        Key key = entry.key();
+        highestRevision = Math.max(highestRevision, entry.modRevision());
+        if (entry.isSessionOwned()) {
+            if (TicketName.isReserved(key.name())) {
+                tickets.add(key);
+            }
+            return;
+        }
+        if (key.name().equals(Generation.KEY.name())) {
+            Generation.parse(entry.value())
+                    .ifPresent(found -> generations.put(key.parent().orElseThrow(), found));
+        }
+        if (!key.startsWith(Generation.KEY)
+                && !OF_ADAPTER.matcher(key.toString()).find()) {
+            reader.read(item);
+        }
+    }
+
+    /** Returns the generation that counts for the clients of an entry. */
+    Generation generationOf(Key key, Generation outer) {
+        Generation result = outer;
+        for (Map.Entry<Key, Generation> namespace : generations.entrySet()) {
+            result = key.startsWith(namespace.getKey()) ? namespace.getValue().below(result) : result;
+        }
+        return result;
+    }
+
+    /** Returns the largest offset that a client of this namespace or of one below it uses. */
+    long largestOffset(Generation outer) {
+        return generations.values().stream().mapToLong(Generation::offset).reduce(outer.offset(), Math::max);
+    }
+}

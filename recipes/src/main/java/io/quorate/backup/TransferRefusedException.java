@@ -1,0 +1,13 @@
+package io.quorate.backup;
+
+import io.quorate.QuorateException;
+
+/** A backup, a restore or a move cannot be done as it was requested. The message says what to do. */
+public final class TransferRefusedException extends QuorateException {
+
+    private static final long serialVersionUID = 1L;
+
+    TransferRefusedException(String message) {
+        super(Outcome.DID_NOT_HAPPEN, message, null);
+    }
+}

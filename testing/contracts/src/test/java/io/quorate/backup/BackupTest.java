@@ -1,0 +1,375 @@
+package io.quorate.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.quorate.Admin;
+import io.quorate.BackendUnavailableException;
+import io.quorate.Bytes;
+import io.quorate.Commit;
+import io.quorate.Entry;
+import io.quorate.Key;
+import io.quorate.OutcomeUnknownException;
+import io.quorate.Quorate;
+import io.quorate.lease.LockLease;
+import io.quorate.spi.Backend;
+import io.quorate.spi.Generation;
+import io.quorate.spi.Listing;
+import io.quorate.spi.Read;
+import io.quorate.spi.Ticker;
+import io.quorate.spi.testing.BackendFixture;
+import io.quorate.spi.testing.ModelFixture;
+import io.quorate.testing.AlteredBackend;
+import io.quorate.testing.RecipeContract;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Backups, restores and moves between namespaces of the model, in virtual time. */
+final class BackupTest extends RecipeContract {
+
+    private static final Instant NOW = Instant.parse("2027-03-01T00:00:00Z");
+    private static final Key KEY = Key.of("/data/key");
+
+    @TempDir
+    private Path directory = Path.of("set by JUnit");
+
+    @Override
+    public BackendFixture newFixture() {
+        return new ModelFixture(1, Duration.ofMillis(1));
+    }
+
+    @BeforeEach
+    void letCallsBlock() {
+        allowBlockingCalls();
+    }
+
+    private Quorate client(String namespace) {
+        return open(namespace, options -> options.namespace(Key.of(namespace)));
+    }
+
+    private Admin admin(String namespace) {
+        return admin(namespace, fixture().backend());
+    }
+
+    private Admin admin(String namespace, Backend backend) {
+        Quorate client = options("operator").namespace(Key.of(namespace)).openLazily(backend);
+        clients().add(client);
+        return client.admin();
+    }
+
+    private static BackupOptions.Builder at(Instant time) {
+        return BackupOptions.builder().clock(InstantSource.fixed(time)).clientsStopped(true);
+    }
+
+    private static BackupOptions.Builder replacing() {
+        return at(NOW).replace(true).confirmation(loss -> true);
+    }
+
+    private Path backupOfOneKey() throws Exception {
+        client("source")
+                .commit(Commit.builder().create(KEY, Bytes.utf8("value")).build());
+        Path file = directory.resolve("source.backup");
+        admin("source").backup(file, at(NOW).build());
+        return file;
+    }
+
+    private List<Entry> everything() {
+        return await(session(open("reader")).snapshot(Key.ROOT)).entries();
+    }
+
+    @Test
+    void eachFlippedByteAndEachCutIsRefused() throws Exception {
+        byte[] intact = Files.readAllBytes(backupOfOneKey());
+        List<byte[]> damaged = new ArrayList<>(List.of(Arrays.copyOf(intact, intact.length + 1)));
+        for (int i = 0; i < intact.length; i++) {
+            byte[] flipped = intact.clone();
+            flipped[i] ^= (byte) (1 << (i % Byte.SIZE));
+            damaged.addAll(List.of(flipped, Arrays.copyOf(intact, i)));
+        }
+        List<Entry> before = everything();
+        Admin target = admin("source");
+
+        for (byte[] content : damaged) {
+            Path file = Files.write(directory.resolve("damaged"), content);
+            assertThatThrownBy(() -> target.restore(file, replacing().build()))
+                    .isInstanceOf(DamagedBackupException.class);
+        }
+
+        assertThat(everything()).isEqualTo(before);
+        intact[Long.BYTES + Integer.BYTES - 1] = 2;
+        Path newer = Files.write(directory.resolve("newer"), intact);
+        assertThatThrownBy(() -> Admin.checkBackup(newer)).hasMessageContaining("use the newer release");
+    }
+
+    @Test
+    void backupIsPrivateAndReplacesAFileOnlyIfConfirmed() throws Exception {
+        Path file = backupOfOneKey();
+        Files.createFile(directory.resolve(".source.backup.4711.tmp"));
+
+        assertThatThrownBy(() -> admin("empty").backup(file)).isInstanceOf(TransferRefusedException.class);
+        assertThat(Admin.checkBackup(file).entriesByRoot()).containsExactly(Map.entry("data", 2L));
+
+        assertThat(admin("empty").backup(file, replacing().build()).entries()).isZero();
+        assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        try (Stream<Path> files = Files.list(directory)) {
+            assertThat(files).containsExactly(file);
+        }
+    }
+
+    @Test
+    void restoreWaitsForTheOldLeases() throws Exception {
+        Path file = backupOfOneKey();
+        Ticker ticker = client("source").context().ticker();
+        long begun = ticker.nanos();
+        Set<Long> refusedAfter = new HashSet<>();
+        Consumer<Progress> probe = progress -> {
+            if (progress.step() == Progress.Step.WAITING_FOR_OLD_SESSIONS && progress.done() > 55) {
+                assertThatThrownBy(() -> client("target"))
+                        .matches(BackendUnavailableException.Reason.RESTORING::isReasonOf);
+                refusedAfter.add(progress.done());
+            }
+        };
+
+        admin("target")
+                .restore(file, at(NOW).clientsStopped(false).progress(probe).build());
+
+        assertThat(refusedAfter).isNotEmpty();
+        assertThat(Duration.ofNanos(ticker.nanos() - begun)).isGreaterThanOrEqualTo(Duration.ofSeconds(60));
+        assertThat(client("target").get(KEY)).isPresent();
+    }
+
+    @Test
+    void clientOfTheTargetLosesItsLeaseAndContinues() throws Exception {
+        Path file = backupOfOneKey();
+        Quorate client = client("source");
+        LockLease lease = client.lock("orders").acquire();
+        Entry stale = client.get(KEY).orElseThrow();
+
+        assertThatThrownBy(() -> admin("source").restore(file, at(NOW).build())).hasMessageContaining("not empty");
+        assertThatThrownBy(() ->
+                        admin("source").restore(file, at(NOW).replace(true).build()))
+                .hasMessageContaining("not confirmed");
+        assertThat(lease.isHeld()).isTrue();
+        admin("source").restore(file, replacing().clientsStopped(false).build());
+
+        assertThat(lease.isHeld()).isFalse();
+        assertThatThrownBy(
+                        () -> client.commit(Commit.builder().update(stale, null).build()))
+                .hasMessageContaining("at revision " + stale.modRevision());
+        try (LockLease next = client.lock("orders").acquire()) {
+            assertThat(next.token()).isGreaterThan(Generation.revisionAt(NOW));
+            client.commit(Commit.builder()
+                    .guard(next.guard())
+                    .update(client.get(KEY).orElseThrow(), null)
+                    .build());
+        }
+    }
+
+    @Test
+    void restoreThatIsCompleteChangesNothingWhenItRunsAgain() throws Exception {
+        Path file = backupOfOneKey();
+        admin("target").restore(file, at(NOW).build());
+        client("target").commit(Commit.builder().delete(KEY).build());
+
+        assertThat(admin("target").restore(file, at(NOW).build()).notes())
+                .singleElement()
+                .asString()
+                .contains("already");
+
+        assertThat(client("target").get(KEY)).isEmpty();
+    }
+
+    @Test
+    void clockBehindTheBackupOrTheLastRestoreIsRefused() throws Exception {
+        Path file = backupOfOneKey();
+
+        assertThatThrownBy(
+                        () -> admin("a").restore(file, at(NOW.minusSeconds(60)).build()))
+                .hasMessageContaining("clock");
+        admin("b").restore(file, at(NOW.plusSeconds(60)).build());
+        assertThatThrownBy(
+                        () -> admin("c").restore(file, at(NOW.plusSeconds(30)).build()))
+                .hasMessageContaining("clock");
+    }
+
+    @Test
+    void siblingsKeepTheOrderOfTheirCreation() throws Exception {
+        Quorate source = client("source");
+        List<Key> keys = Stream.of("m", "z", "a", "b", "y", "c").map(KEY::child).toList();
+        for (Key key : keys) {
+            source.commit(Commit.builder().create(key, null).build());
+        }
+
+        admin("source").backup(directory.resolve("file"), at(NOW).build());
+        admin("target").restore(directory.resolve("file"), at(NOW).build());
+
+        assertThat(await(session(client("target")).list(KEY, Listing.Content.KEYS, Read.LATEST))
+                        .keys())
+                .isEqualTo(keys);
+    }
+
+    @Test
+    void moveIntoItselfIsRefusedAndTheSourceServes() throws Exception {
+        Path unused = backupOfOneKey();
+
+        assertThatThrownBy(() -> admin("source")
+                        .move(fixture().backend(), "here", replacing().build()))
+                .hasMessageContaining("the target is the source");
+
+        assertThat(client("source").get(KEY)).isPresent();
+    }
+
+    @Test
+    void moveWaitsForAHolderThatCannotLearnOfIt() throws Exception {
+        Quorate holder = client("source");
+        LockLease lease = holder.lock("orders").acquire();
+        fixture().hang(session(holder));
+
+        admin("source")
+                .move(
+                        shiftedTo("target"),
+                        "elsewhere",
+                        at(NOW).clientsStopped(false).build());
+
+        assertThat(lease.isHeld()).isFalse();
+        try (LockLease next = client("target").lock("orders").acquire()) {
+            assertThat(next.token()).isGreaterThan(lease.token());
+        }
+    }
+
+    /** Stops a move at each of its commits in turn, as a kill would. */
+    @Test
+    void moveThatStopsAtAnyCommitCanBeFinishedOrCancelled() throws Exception {
+        Set<String> endings = new HashSet<>();
+        for (int commits = 0; !endings.contains("complete"); commits++) {
+            for (boolean cancels : List.of(false, true)) {
+                String from = "from-" + commits + cancels;
+                String to = "to-" + commits + cancels;
+                client(from)
+                        .commit(Commit.builder().create(KEY, Bytes.utf8(from)).build());
+                AtomicInteger left = new AtomicInteger(commits);
+                Throwable death =
+                        catchThrowable(() -> admin(from, dying(fixture().backend(), left))
+                                .move(dying(shiftedTo(to), left), to, at(NOW).build()));
+                assertThat(Stream.of(from, to).filter(this::servesTheKey)).hasSizeLessThan(2);
+
+                boolean isCancelled = cancels && catchThrowable(admin(from)::cancelMove) == null;
+                if (!isCancelled) {
+                    admin(from).move(shiftedTo(to), to, at(NOW).build());
+                }
+
+                assertThat(Stream.of(from, to).filter(this::servesTheKey)).containsExactly(isCancelled ? from : to);
+                endings.add(death == null ? "complete" : cancels ? "cancelled " + isCancelled : "finished");
+            }
+        }
+        assertThat(endings).contains("cancelled true", "cancelled false", "finished");
+    }
+
+    private boolean servesTheKey(String namespace) {
+        try {
+            return await(client(namespace).getAsync(KEY)).isPresent();
+        } catch (BackendUnavailableException e) {
+            return false;
+        }
+    }
+
+    /** Returns a backend whose process dies instead of sending a commit. */
+    private static Backend dying(Backend backend, AtomicInteger commitsLeft) {
+        return AlteredBackend.of(backend, (operation, call) -> {
+            if (operation.equals("commit") && commitsLeft.getAndDecrement() <= 0) {
+                throw new OutcomeUnknownException("killed by the test", null);
+            }
+            return call.get();
+        });
+    }
+
+    /** Returns a backend whose sessions all have one namespace, as if it were another store. */
+    private Backend shiftedTo(String namespace) {
+        Backend backend = fixture().backend();
+        return AlteredBackend.intercepting(
+                backend,
+                (target, method, arguments, call) -> method.equals("open")
+                        ? backend.open(fixture().options("mover").toBuilder()
+                                .namespace(Key.of(namespace))
+                                .build())
+                        : call.get());
+    }
+
+    @Test
+    void targetRefusesClientsWhileAMoveWaitsForAHolder() throws Exception {
+        Quorate holder = client("source");
+        LockLease unused = holder.lock("orders").acquire();
+        fixture().hang(session(holder));
+        Set<Boolean> refused = new HashSet<>();
+        Consumer<Progress> probe = progress -> {
+            if (progress.step() == Progress.Step.WAITING_FOR_HOLDERS) {
+                refused.add(catchThrowable(() -> client("target")) instanceof BackendUnavailableException);
+            }
+        };
+
+        admin("source")
+                .move(
+                        shiftedTo("target"),
+                        "elsewhere",
+                        at(NOW).clientsStopped(false).progress(probe).build());
+
+        assertThat(refused).containsExactly(true);
+    }
+
+    @Test
+    void restoreAsksBeforeItOpensANamespaceThatHasMoved() throws Exception {
+        Path file = backupOfOneKey();
+        admin("outer/inner").move(shiftedTo("target"), "elsewhere", at(NOW).build());
+
+        for (String namespace : List.of("outer", "outer/inner")) {
+            assertThatThrownBy(() ->
+                            admin(namespace).restore(file, at(NOW).replace(true).build()))
+                    .hasMessageContaining("has moved to elsewhere");
+        }
+    }
+
+    @Test
+    void questionShowsThatTheSourceOfAMoveIsEmpty() throws Exception {
+        Path unused = backupOfOneKey();
+
+        assertThatThrownBy(() -> admin("typo")
+                        .move(
+                                shiftedTo("source"),
+                                "there",
+                                at(NOW).replace(true).build()))
+                .hasMessageContaining("replaced by 0 entries of /typo");
+    }
+
+    @Test
+    void restoreSaysWhenTokensAreAheadOfTheClock() throws Exception {
+        Path file = backupOfOneKey();
+        long ahead = Generation.revisionAt(NOW.plus(Duration.ofDays(3)));
+
+        RestoreResult result =
+                admin("target").restore(file, at(NOW).tokensAbove(ahead).build());
+
+        assertThat(client("target").lock("orders").acquire().token()).isGreaterThan(ahead);
+        assertThat(result.notes()).singleElement().asString().contains("ahead of the clock");
+        assertThat(admin("other")
+                        .restore(file, at(NOW.plus(Duration.ofDays(1))).build())
+                        .revision())
+                .isGreaterThan(ahead);
+    }
+}
