@@ -2,6 +2,7 @@ package io.quorate.job;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.job.JobSnapshot.ScheduleText;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
@@ -20,22 +21,24 @@ import java.util.Optional;
  */
 final class CronSchedule implements Schedule {
 
+    private final String dialect;
     private final CronExpression expression;
     private final ZoneId zone;
 
-    private CronSchedule(CronExpression expression, ZoneId zone) {
+    private CronSchedule(String dialect, CronExpression expression, ZoneId zone) {
+        this.dialect = dialect;
         this.expression = expression;
         this.zone = requireNonNull(zone, "zone");
     }
 
     /** See {@link Schedule#cron}. */
     static CronSchedule cron(String expression, ZoneId zone) {
-        return new CronSchedule(CronExpression.parse(expression), zone);
+        return new CronSchedule("cron", CronExpression.parse(expression), zone);
     }
 
     /** See {@link Schedule#quartzCron}. */
     static CronSchedule quartzCron(String expression, ZoneId zone) {
-        return new CronSchedule(CronExpression.parseQuartz(expression), zone);
+        return new CronSchedule("Quartz cron", CronExpression.parseQuartz(expression), zone);
     }
 
     /** See {@link Schedule#daily}. */
@@ -95,6 +98,11 @@ final class CronSchedule implements Schedule {
     /** Returns a text that two schedules share if they name the same local times in the same zone, in any spelling. */
     String identity() {
         return expression.canonicalForm() + " " + zone.normalized();
+    }
+
+    /** Describes the schedule. It names the dialect, because Quartz numbers the days of the week differently. */
+    ScheduleText text() {
+        return new ScheduleText(dialect + " " + expression, Optional.of(zone.getId()));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.quorate.job;
 
 import static io.quorate.internal.Printable.printable;
 
+import io.quorate.job.JobSnapshot.ScheduleText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -26,6 +27,16 @@ final class DeployedSchedule {
     DeployedSchedule(Schedule schedule) {
         this.schedule = schedule;
         this.fingerprints = new Fingerprints(schedule);
+    }
+
+    /**
+     * Describes the schedule. The {@code toString} of a user's schedule may differ in each process, so it is not used.
+     */
+    ScheduleText text() {
+        if (schedule instanceof CronSchedule cron) {
+            return cron.text();
+        }
+        return new ScheduleText(schedule instanceof FixedInterval fixed ? fixed.text() : "custom", Optional.empty());
     }
 
     /** Notes the start of the job. Returns the time of the first call. */

@@ -2,6 +2,7 @@ package io.quorate.job;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -30,6 +31,11 @@ record FixedInterval(Duration interval) implements Schedule {
     public Optional<Instant> next(Instant after) {
         long millis = interval.toMillis();
         return Optional.of(Instant.ofEpochMilli((Math.floorDiv(after.toEpochMilli(), millis) + 1) * millis));
+    }
+
+    /** Returns a text such as {@code every 1h30m}. */
+    String text() {
+        return "every " + interval.toString().substring("PT".length()).toLowerCase(Locale.ROOT);
     }
 
     @Override

@@ -8,7 +8,8 @@ import java.util.Optional;
 /** Computes what users see of a job from its entry. If that cannot be read, the last state remains. */
 final class JobProjection implements Projection<JobSnapshot> {
 
-    static final JobSnapshot NOTHING = new JobSnapshot(0, Optional.empty(), Optional.empty(), List.of());
+    static final JobSnapshot NOTHING =
+            new JobSnapshot(0, Optional.empty(), Optional.empty(), List.of(), Optional.empty());
 
     private JobSnapshot latest = NOTHING;
 

@@ -7,6 +7,7 @@ import io.quorate.Entry;
 import io.quorate.job.JobSnapshot.Outcome;
 import io.quorate.job.JobSnapshot.Pause;
 import io.quorate.job.JobSnapshot.Run;
+import io.quorate.job.JobSnapshot.ScheduleText;
 import io.quorate.recipe.Fields;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -27,6 +28,8 @@ import java.util.stream.Collectors;
  * @param runs the latest runs, newest first; only the first one can be in progress
  * @param cursors the progress of each schedule; first that of the instance which had the latest term
  * @param resumedAt the end of the latest pause
+ * @param schedule describes the first cursor's schedule, for display. Earlier releases ignore its fields and drop them
+ *     when they write, so it is never that of another schedule
  */
 record JobRecord(
         Instant decidedUntil,
@@ -36,7 +39,8 @@ record JobRecord(
         Optional<Pause> pause,
         List<Run> runs,
         List<Cursor> cursors,
-        Optional<Instant> resumedAt) {
+        Optional<Instant> resumedAt,
+        Optional<ScheduleText> schedule) {
 
     /** How many schedules are kept. */
     static final int MAX_CURSORS = 8;
@@ -79,6 +83,7 @@ record JobRecord(
                 Optional.empty(),
                 List.of(),
                 List.of(),
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -99,15 +104,15 @@ record JobRecord(
     }
 
     JobRecord withDecidedUntil(Instant instant) {
-        return new JobRecord(instant, nextDueAt, overdue, requestedAt, pause, runs, cursors, resumedAt);
+        return new JobRecord(instant, nextDueAt, overdue, requestedAt, pause, runs, cursors, resumedAt, schedule);
     }
 
     JobRecord withNextDueAt(Optional<Instant> instant) {
-        return new JobRecord(decidedUntil, instant, overdue, requestedAt, pause, runs, cursors, resumedAt);
+        return new JobRecord(decidedUntil, instant, overdue, requestedAt, pause, runs, cursors, resumedAt, schedule);
     }
 
     JobRecord withOverdue(List<Instant> dueTimes) {
-        return new JobRecord(decidedUntil, nextDueAt, dueTimes, requestedAt, pause, runs, cursors, resumedAt);
+        return new JobRecord(decidedUntil, nextDueAt, dueTimes, requestedAt, pause, runs, cursors, resumedAt, schedule);
     }
 
     /** Lets a due time run before the others that are overdue. */
@@ -118,24 +123,30 @@ record JobRecord(
     }
 
     JobRecord withRequest(Optional<Instant> instant) {
-        return new JobRecord(decidedUntil, nextDueAt, overdue, instant, pause, runs, cursors, resumedAt);
+        return new JobRecord(decidedUntil, nextDueAt, overdue, instant, pause, runs, cursors, resumedAt, schedule);
     }
 
     JobRecord withPause(Optional<Pause> reason) {
-        return new JobRecord(decidedUntil, nextDueAt, overdue, requestedAt, reason, runs, cursors, resumedAt);
+        return new JobRecord(decidedUntil, nextDueAt, overdue, requestedAt, reason, runs, cursors, resumedAt, schedule);
     }
 
     JobRecord withRuns(List<Run> all) {
-        return new JobRecord(decidedUntil, nextDueAt, overdue, requestedAt, pause, all, cursors, resumedAt);
+        return new JobRecord(decidedUntil, nextDueAt, overdue, requestedAt, pause, all, cursors, resumedAt, schedule);
     }
 
     JobRecord withCursors(List<Cursor> all) {
-        return new JobRecord(decidedUntil, nextDueAt, overdue, requestedAt, pause, runs, all, resumedAt);
+        return new JobRecord(decidedUntil, nextDueAt, overdue, requestedAt, pause, runs, all, resumedAt, schedule);
+    }
+
+    JobRecord withSchedule(ScheduleText text) {
+        return new JobRecord(
+                decidedUntil, nextDueAt, overdue, requestedAt, pause, runs, cursors, resumedAt, Optional.of(text));
     }
 
     /** Lets no due time run up to the end of a pause. */
     JobRecord resumed(Instant instant) {
-        return new JobRecord(instant, nextDueAt, overdue, requestedAt, pause, runs, cursors, Optional.of(instant));
+        return new JobRecord(
+                instant, nextDueAt, overdue, requestedAt, pause, runs, cursors, Optional.of(instant), schedule);
     }
 
     /** Adds the newest run. */
@@ -152,7 +163,7 @@ record JobRecord(
 
     /** Returns what users see of it. */
     JobSnapshot snapshot(long revision) {
-        return new JobSnapshot(revision, pause.isPresent() ? Optional.empty() : nextDueAt, pause, runs);
+        return new JobSnapshot(revision, pause.isPresent() ? Optional.empty() : nextDueAt, pause, runs, schedule);
     }
 
     // ---- as text
@@ -167,6 +178,8 @@ record JobRecord(
         pause.ifPresent(
                 each -> fields.put("pause", String.join(TAB, each.since().toString(), each.by(), each.reason())));
         resumedAt.ifPresent(instant -> fields.put("resumedAt", instant.toString()));
+        schedule.ifPresent(each -> fields.put("scheduleText", each.text()));
+        schedule.flatMap(ScheduleText::zone).ifPresent(zone -> fields.put("scheduleZone", zone));
         if (!cursors.isEmpty()) {
             fields.put("schedules", cursors.stream().map(Cursor::format).collect(Collectors.joining(TAB)));
         }
@@ -241,7 +254,8 @@ record JobRecord(
                         .flatMap(text -> List.of(text.split(TAB)).stream())
                         .map(Cursor::parse)
                         .toList(),
-                fields.find("resumedAt").map(Instant::parse));
+                fields.find("resumedAt").map(Instant::parse),
+                fields.find("scheduleText").map(text -> new ScheduleText(text, fields.find("scheduleZone"))));
     }
 
     private static Pause pause(String[] parts) {

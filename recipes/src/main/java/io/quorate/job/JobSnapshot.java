@@ -15,8 +15,15 @@ import java.util.Optional;
  * @param nextDueAt the due time of the next run; empty if the job is paused or its schedule has ended
  * @param pause why the job is paused, if it is
  * @param runs the latest runs and skipped due times, newest first, at most 20
+ * @param schedule the schedule of the instance that had the latest turn; empty before the first turn, and from a write
+ *     by a release that does not store it until the next turn
  */
-public record JobSnapshot(long revision, Optional<Instant> nextDueAt, Optional<Pause> pause, List<Run> runs) {
+public record JobSnapshot(
+        long revision,
+        Optional<Instant> nextDueAt,
+        Optional<Pause> pause,
+        List<Run> runs,
+        Optional<ScheduleText> schedule) {
 
     /** Copies the list. */
     public JobSnapshot {
@@ -26,6 +33,23 @@ public record JobSnapshot(long revision, Optional<Instant> nextDueAt, Optional<P
     /** Returns the run in progress. */
     public Optional<Run> running() {
         return runs.stream().filter(run -> run.outcome() == Outcome.RUNNING).findFirst();
+    }
+
+    /**
+     * A schedule in words, for display.
+     *
+     * @param text such as {@code every 10m} or {@code cron 0 2 * * *}; {@code custom} for your own implementation
+     * @param zone the id of the time zone, if the schedule has one
+     */
+    public record ScheduleText(String text, Optional<String> zone) {
+
+        private static final int MAX_LENGTH = 256;
+
+        /** Escapes foreign text, and cuts it if it is too long. */
+        public ScheduleText {
+            text = printable(text, MAX_LENGTH);
+            zone = zone.map(id -> printable(id, MAX_LENGTH));
+        }
     }
 
     /** The outcome of a run. */

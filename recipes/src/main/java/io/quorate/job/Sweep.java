@@ -132,7 +132,7 @@ final class Sweep {
                 others.set(0, former.withoutNext());
             }
         }
-        return withCursorAt(0, others);
+        return withCursorAt(0, others).withSchedule(schedule.text());
     }
 
     /** Returns the record for an instance that waits to lead. */

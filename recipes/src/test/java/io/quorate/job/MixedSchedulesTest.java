@@ -12,11 +12,17 @@ import static io.quorate.job.JobSteps.term;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.quorate.Bytes;
+import io.quorate.Entry;
+import io.quorate.Key;
 import io.quorate.job.JobSnapshot.Run;
+import io.quorate.job.JobSnapshot.ScheduleText;
 import io.quorate.job.ScheduledJob.MissedRuns;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,6 +40,33 @@ final class MixedSchedulesTest {
 
     private static JobRecord offer(DueTimes instance, JobRecord record, Instant now) {
         return instance.offer(record, term(0), now);
+    }
+
+    @Test
+    void entryDescribesTheScheduleOfTheLatestTerm() {
+        JobRecord record = offer(minutely, lead(hourly, NEW_JOB, NOON), NOON);
+        assertThat(record.schedule()).contains(new ScheduleText("every 1h", Optional.empty()));
+
+        Schedule quartz = Schedule.quartzCron("0 0 2 ? * 2", ZoneId.of("Asia/Tokyo"));
+        record = lead(instance(quartz, MissedRuns.LATEST), record, NOON);
+        assertThat(JobRecord.of(JobSteps.entry(record, 1)).flatMap(JobRecord::schedule))
+                .contains(new ScheduleText("Quartz cron 0 0 2 ? * 2", Optional.of("Asia/Tokyo")));
+
+        record = lead(instance(after -> Optional.empty(), MissedRuns.LATEST), record, NOON);
+        assertThat(record.schedule()).contains(new ScheduleText("custom", Optional.empty()));
+    }
+
+    @Test
+    void onlyTheLeaderDescribesTheScheduleAgain() {
+        // An earlier release drops the description. A waiting instance must not answer that with a write.
+        JobRecord described = lead(hourly, NEW_JOB, NOON);
+        Bytes value = Bytes.utf8(described.format().utf8().replaceFirst("scheduleText=.*\n", ""));
+        JobRecord earlier =
+                JobRecord.of(new Entry(Key.of("/x"), value, 1, 1, null, NOON)).orElseThrow();
+
+        assertThat(earlier.schedule()).isEmpty();
+        assertThat(offer(hourly, earlier, NOON)).isEqualTo(earlier);
+        assertThat(lead(hourly, earlier, NOON)).isEqualTo(described);
     }
 
     @Test

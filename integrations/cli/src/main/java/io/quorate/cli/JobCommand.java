@@ -4,6 +4,7 @@ import io.quorate.Admin.Kind;
 import io.quorate.Quorate;
 import io.quorate.job.JobSnapshot;
 import io.quorate.job.JobSnapshot.Outcome;
+import io.quorate.job.JobSnapshot.ScheduleText;
 import io.quorate.job.ScheduledJob;
 import io.quorate.lease.Contender;
 import io.quorate.lease.QueueView;
@@ -96,6 +97,8 @@ final class JobCommand implements Runnable {
             QueueView turns = Queues.read(quorate.admin().watchQueues(Kind.JOB)).getOrDefault(name, NO_INSTANCE);
             Map<String, Object> item = new LinkedHashMap<>();
             item.put("state", state(job, turns));
+            item.put("schedule", job.schedule().map(ScheduleText::text).orElse("unknown"));
+            job.schedule().flatMap(ScheduleText::zone).ifPresent(zone -> item.put("zone", zone));
             item.put("next", job.nextDueAt().<Object>map(due -> due).orElse("none"));
             job.pause().ifPresent(pause -> item.put("paused by", pause.by() + ": " + pause.reason()));
             // The instances are in the order in which they start the next runs.
@@ -121,7 +124,11 @@ final class JobCommand implements Runnable {
         row.put("instance", run.instance());
         row.put(
                 "took",
-                run.outcome() == Outcome.RUNNING ? Duration.between(run.startedAt(), Instant.now()) : run.took());
+                switch (run.outcome()) {
+                    case RUNNING -> Duration.between(run.startedAt(), Instant.now());
+                    case LOST, SKIPPED -> "";
+                    default -> run.took();
+                });
         row.put("reason", run.reason());
         return row;
     }

@@ -29,6 +29,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -324,7 +325,8 @@ final class QuorateCommandTest {
     @Test
     void jobIsShownPausedRunAndResumed() throws Exception {
         CountDownLatch ran = new CountDownLatch(1);
-        client.scheduledJob("reports/daily", Schedule.every(Duration.ofDays(1)), run -> ran.countDown())
+        client.scheduledJob(
+                        "reports/daily", Schedule.cron("0 2 * * *", ZoneId.of("Asia/Tokyo")), run -> ran.countDown())
                 .start();
         try (Watcher<JobSnapshot> job = client.watchJob("reports/daily")) {
             job.await(state -> state.nextDueAt().isPresent(), WAIT_LIMIT);
@@ -337,7 +339,7 @@ final class QuorateCommandTest {
             assertThat(ran.await(WAIT_LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
             job.await(state -> state.runs().size() == 1 && state.running().isEmpty(), WAIT_LIMIT);
             assertThat(runHere("job", "show", "reports/daily")).isZero();
-            assertThat(out).contains("the printer is empty", "succeeded");
+            assertThat(out).contains("the printer is empty", "succeeded", "cron 0 2 * * *", "Asia/Tokyo");
             assertThat(runHere("job", "resume", "reports/daily")).isZero();
             assertThat(runHere("job", "show", "reports/daily", "--json")).isZero();
             JsonNode shown = JsonMapper.shared().readTree(out);
