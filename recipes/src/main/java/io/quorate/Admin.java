@@ -16,6 +16,7 @@ import io.quorate.breaker.CircuitBreaker;
 import io.quorate.client.AdminRequests;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.discovery.ServiceRegistration;
+import io.quorate.discovery.ServiceSnapshot;
 import io.quorate.group.GroupSnapshot;
 import io.quorate.group.Membership;
 import io.quorate.job.JobSnapshot;
@@ -29,6 +30,7 @@ import io.quorate.lock.DistributedLock;
 import io.quorate.lock.DistributedReadWriteLock;
 import io.quorate.lock.DistributedSemaphore;
 import io.quorate.queue.TaskQueue;
+import io.quorate.queue.TaskQueueSnapshot;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.shard.ShardMap;
 import io.quorate.shard.ShardOwner;
@@ -260,6 +262,25 @@ public final class Admin {
      */
     public Watcher<SortedMap<String, GroupSnapshot>> watchGroups() {
         return Membership.watchAll(context);
+    }
+
+    /**
+     * Watches all task queues that have tasks or consumers, by their names. The state contains no payloads, but the
+     * backend sends them to this client.
+     *
+     * @throws SessionClosedException if the client is closed
+     */
+    public Watcher<SortedMap<String, TaskQueueSnapshot>> watchTaskQueues() {
+        return TaskQueue.watchAll(context);
+    }
+
+    /**
+     * Watches all services that have instances, by their names.
+     *
+     * @throws SessionClosedException if the client is closed
+     */
+    public Watcher<SortedMap<String, ServiceSnapshot>> watchServices() {
+        return ServiceRegistration.watchAll(context);
     }
 
     /**

@@ -4,14 +4,17 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.Key;
 import io.quorate.SessionClosedException;
+import io.quorate.Watcher;
 import io.quorate.discovery.ServiceSnapshot.Instance;
 import io.quorate.internal.Durations;
+import io.quorate.recipe.Projection;
 import io.quorate.recipe.RecipeHandle;
 import io.quorate.recipe.RecipeHost;
 import io.quorate.recipe.RecipeState;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -34,6 +37,20 @@ public interface ServiceRegistration extends RecipeHandle {
      */
     static Builder builder(String name, Endpoint endpoint) {
         return new Builder(name, endpoint);
+    }
+
+    /**
+     * Watches all services that have instances, by their names. For tools.
+     *
+     * @throws SessionClosedException if the client is closed
+     */
+    static Watcher<SortedMap<String, ServiceSnapshot>> watchAll(RecipeHost host) {
+        return host.context()
+                .watch(
+                        "all services",
+                        ROOT.toString(),
+                        ROOT,
+                        Projection.byName(ROOT, key -> new ServiceProjection(key, new CloseMarker(key))));
     }
 
     /** Returns the address at which callers reach this instance. */

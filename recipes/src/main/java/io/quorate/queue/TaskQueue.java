@@ -11,12 +11,15 @@ import io.quorate.OutcomeUnknownException;
 import io.quorate.SessionClosedException;
 import io.quorate.TimeoutExceededException;
 import io.quorate.TooLargeException;
+import io.quorate.Watcher;
 import io.quorate.internal.Printable;
+import io.quorate.recipe.Projection;
 import io.quorate.recipe.RecipeHost;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -53,6 +56,16 @@ public interface TaskQueue {
      */
     static Builder builder(String name) {
         return new Builder(name);
+    }
+
+    /**
+     * Watches all task queues that have tasks or consumers, by their names. For tools.
+     *
+     * @throws SessionClosedException if the client is closed
+     */
+    static Watcher<SortedMap<String, TaskQueueSnapshot>> watchAll(RecipeHost host) {
+        return host.context()
+                .watch("all task queues", ROOT.toString(), ROOT, Projection.byName(ROOT, TaskQueueProjection::new));
     }
 
     /** Returns the name of the queue. */
