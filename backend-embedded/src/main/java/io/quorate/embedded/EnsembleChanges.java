@@ -29,9 +29,6 @@ record EnsembleChanges(
         Supplier<TcpNetwork> network,
         Supplier<ClosableEventLoop> eventLoops) {
 
-    /** The words of a command: action, id, address, timeout, and perhaps an identity, which may contain spaces. */
-    private static final int WORDS = 5;
-
     /**
      * Adds a member, or changes the address of a present one.
      *
@@ -105,6 +102,15 @@ record EnsembleChanges(
         });
     }
 
+    /** Adds an observer at its own request. It may ask before its name resolves, so the address is not checked. */
+    CompletableFuture<Void> join(int id, AddressPattern pattern, String requester) {
+        String identity = config.security() instanceof MemberSecurity.MutualTls ? pattern.identityOf(id) : "";
+        MemberChange change = new MemberChange(
+                MemberChange.Kind.OBSERVE, id, pattern.addressOf(id).toString(), identity);
+        return membership.changes.add(
+                ChangeRequests.Request.of(log, text(change, requester), change), eventLoops.get());
+    }
+
     CompletableFuture<Void> remove(int id, String requester) {
         if (id == config.id()) {
             throw new IllegalArgumentException("member " + id + " cannot remove itself: call this on another member");
@@ -143,34 +149,6 @@ record EnsembleChanges(
         } finally {
             // After a timeout or an interrupt, the process asks no more; what the leader has recorded stays.
             boolean unused = change.cancel(false);
-        }
-    }
-
-    /** Carries out the command of a {@link RemoteMember}, and returns the reason of a failure or an empty text. */
-    String perform(String command, int member, String caller) {
-        if (!membership.known().members().members().containsKey(member)) {
-            log.warn("member {} refused {}: that is not a member", config.id(), caller);
-            return "member " + member
-                    + " is not on the ensemble's list of members: use the configuration of one that is";
-        }
-        String[] words = command.split(" ", WORDS);
-        try {
-            String identity = words.length == WORDS ? words[WORDS - 1] : "";
-            int id = Integer.parseInt(words[1]);
-            Duration timeout = Duration.ofMillis(Long.parseLong(words[3]));
-            CompletableFuture<Void> change = switch (words[0]) {
-                case "add" -> add(MemberChange.Kind.ADD, id, words[2], identity, caller);
-                case "observe" -> add(MemberChange.Kind.OBSERVE, id, words[2], identity, caller);
-                case "remove" -> remove(id, caller);
-                default -> throw new IllegalArgumentException("this release does not know the command " + words[0]);
-            };
-            await(change, timeout, "the change of member " + id + " is not complete yet");
-            return "";
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return "member " + config.id() + " stops";
-        } catch (RuntimeException e) {
-            return String.valueOf(e.getMessage());
         }
     }
 }

@@ -93,7 +93,7 @@ public final class EnsembleMember implements AutoCloseable {
         // Greater than that of any earlier incarnation, unless the clock was set back, and different from it even then.
         this.incarnation =
                 (environment.wallMillis(id).getAsLong() << INCARNATION_SHIFT) | random.nextInt(1 << INCARNATION_SHIFT);
-        this.addresses = new AddressBook(config.addresses());
+        this.addresses = new AddressBook(config.addresses(), config.invited());
         this.supervisor = new MemberSupervisor(config, addresses, this::network, this::directory, this::backupAlert);
         this.directory = EnsembleDirectory.ofOneMember(
                 new DirectoryDisks(config.directory()), config.members().size(), cluster, () -> supervisor.beginsAsNew);
@@ -132,7 +132,7 @@ public final class EnsembleMember implements AutoCloseable {
                 environment.monotonicNanos(id),
                 host.driving(),
                 environment.heapBytes(id),
-                changes::perform));
+                new MemberCommands(config, supervisor, changes)));
     }
 
     private TcpNetwork network() {
@@ -209,8 +209,9 @@ public final class EnsembleMember implements AutoCloseable {
         checkNotClosed();
         trust.open();
         checkNotClosed();
-        boolean unused = openDirectory();
-        addresses.beginWith(directory.initialIds());
+        boolean isEmpty = openDirectory();
+        addresses.beginWith(config.joinsByItself() ? List.of() : directory.initialIds());
+        OwnName.await(config, this::checkNotClosed, host::nanos);
         checkNotClosed();
         try {
             port = network.bind();
@@ -233,22 +234,22 @@ public final class EnsembleMember implements AutoCloseable {
                 config.directory());
         // Other lists may contain observers, which have no vote.
         int size = config.members().size();
-        if (size % 2 == 0 && config.namesInitialMembers()) {
+        if (size % 2 == 0 && !config.joinsByItself() && config.namesInitialMembers()) {
             log.warn("{}", EnsembleOptions.whatIsEven(size));
         }
         host.setRemovalDelays(config.zooKeeperOptions().removalDelays());
         config.zooKeeperPort().ifPresent(wanted -> openZooKeeperPort("port " + wanted));
         config.zooKeeperTlsAddress().ifPresent(this::openZooKeeperPort);
-        backups.ifPresent(schedule -> schedule.start(unused));
+        backups.ifPresent(schedule -> schedule.start(isEmpty));
         host.startLoop();
-        if (unused && config.bootstrap()) {
+        if (isEmpty && config.bootstrap()) {
             boolean mayBegin =
                     config.namesInitialMembers() && directory.initialIds().size() == size;
             supervisor.waitsForOthers(mayBegin);
             askOthers(mayBegin);
             return;
         }
-        if (unused) {
+        if (isEmpty) {
             log.info(
                     "member {} finds its directory empty, and may not begin a cluster: it waits for a leader that"
                             + " has the data",
@@ -400,14 +401,24 @@ public final class EnsembleMember implements AutoCloseable {
         return supervisor.awaitServing(TimeUnit.NANOSECONDS.convert(timeout));
     }
 
+    /**
+     * Returns whether this process should get requests, and whether a rolling update may stop the next one. A member
+     * becomes ready when it serves, has all data, and reaches the voters that the leader reaches. It stays ready during
+     * an election. It is not ready once it has stopped, halted, been removed, or had no leader for three election
+     * timeouts. Never blocks.
+     */
+    public boolean isReady() {
+        return supervisor.isReady();
+    }
+
     /** Returns the recent status of this member. Never blocks. */
     public MemberStatus status() {
         return supervisor.status();
     }
 
     /**
-     * Returns the recent state of the ensemble, as far as this member knows: its own role, and of the others whether
-     * they lead and whether it is connected to them. Never blocks.
+     * Returns all members with the state that each has last reported to this one, at most an election timeout ago.
+     * Never blocks.
      */
     public BackendView describe() {
         return supervisor.describe();

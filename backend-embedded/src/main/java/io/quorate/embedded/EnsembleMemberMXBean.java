@@ -20,10 +20,16 @@ public interface EnsembleMemberMXBean {
     String getCondition();
 
     /**
-     * Returns the member's role: {@code LEADER}, {@code FOLLOWER}, {@code LOOKING} for a leader, or {@code UNREACHABLE}
-     * if it does not run.
+     * Returns the member's role: {@code LEADER}, {@code FOLLOWER}, {@code OBSERVER}, {@code LOOKING} for a leader, or
+     * {@code UNREACHABLE} if it does not run.
      */
     String getRole();
+
+    /** Returns the value of {@link EnsembleMember#isReady}. */
+    boolean isReady();
+
+    /** Returns how many more voters may fail before the quorum is lost; 0 without a quorum. */
+    int getFailuresTolerated();
 
     /** Returns the epoch in which the member takes part, 0 if none. */
     long getEpoch();

@@ -6,7 +6,9 @@ import io.quorate.embedded.zab.MemberList;
 import io.quorate.spi.BackendView;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -38,7 +40,16 @@ final class EnsembleStatus extends Host.Supervisor {
                 .findFirst();
         List<BackendView.Member> views =
                 now.stream().map(member -> member.view(newest)).toList();
-        return new BackendView("embedded", newest.isPresent(), views);
+        Set<Integer> voters = list.voters();
+        long voting = now.stream()
+                .filter(member -> voters.contains(member.id()) && ClusterView.votes(member))
+                .count();
+        return new BackendView(
+                "embedded",
+                newest.isPresent(),
+                views,
+                Optional.empty(),
+                ClusterView.failuresTolerated(voting, voters.size()));
     }
 
     @Override

@@ -378,6 +378,11 @@ final class Host implements ServedEnsemble {
     }
 
     @Override
+    public BackendView describe() {
+        return supervisor.describe();
+    }
+
+    @Override
     public HeapBudget heap() {
         return new HeapBudget(environment.heapBytes(slots.get(0).id()));
     }

@@ -36,6 +36,16 @@ record MemberAttributes(
     }
 
     @Override
+    public boolean isReady() {
+        return membership.isReady();
+    }
+
+    @Override
+    public int getFailuresTolerated() {
+        return membership.describe().failuresTolerated().orElse(0);
+    }
+
+    @Override
     public long getEpoch() {
         return membership.status().epoch();
     }

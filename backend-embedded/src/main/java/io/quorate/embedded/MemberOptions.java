@@ -43,6 +43,7 @@ public final class MemberOptions {
     private final ZooKeeperPortOptions zooKeeperOptions;
 
     private final Optional<BackupSchedule> backups;
+    private final Optional<AddressPattern> pattern;
     private final EnsembleOptions common;
 
     private MemberOptions(Builder from) {
@@ -58,6 +59,7 @@ public final class MemberOptions {
         this.zooKeeperTlsAddress = from.zooKeeperTlsAddress;
         this.zooKeeperOptions = Objects.requireNonNull(from.zooKeeperOptions, "zooKeeperOptions");
         this.backups = from.backups;
+        this.pattern = from.pattern;
         this.common = from.common
                 .members(Math.min(members.size(), ZabConfig.MAX_VOTERS))
                 .directory(directory)
@@ -95,7 +97,8 @@ public final class MemberOptions {
                     "each of the members " + ids(members.keySet()) + " needs a principal, and no other id; there are"
                             + " principals of " + ids(tls.principals().keySet()));
             check(
-                    tls.principals().values().stream().distinct().count() == members.size(),
+                    pattern.isPresent()
+                            || tls.principals().values().stream().distinct().count() == members.size(),
                     "no two members may share a principal, or each could take the other's place");
         }
     }
@@ -119,6 +122,7 @@ public final class MemberOptions {
         builder.zooKeeperTlsAddress = zooKeeperTlsAddress;
         builder.zooKeeperOptions = zooKeeperOptions;
         builder.backups = backups;
+        builder.pattern = pattern;
         return builder;
     }
 
@@ -241,7 +245,36 @@ public final class MemberOptions {
      * @throws IOException if a file cannot be read
      */
     public static MemberOptions load(Path file) throws IOException {
-        return MemberProperties.load(file);
+        return MemberProperties.read(Settings.ofFile(file));
+    }
+
+    /**
+     * Reads a configuration from environment variables or from the properties of a framework, as in
+     * {@code from(System.getenv())}.
+     *
+     * <p>The keys are those of the {@linkplain #load file} behind a prefix: {@code QUORATE_MEMBER_TLS_DIRECTORY} or
+     * {@code quorate.member.tls.directory}. Case and separators do not matter, and the first spelling of a key counts.
+     * An unknown key with that prefix is refused. {@code QUORATE_MEMBER_CONFIG} names a file with further keys, and
+     * {@code HOSTNAME} replaces the name of this machine. All other entries are ignored.
+     *
+     * @throws IllegalArgumentException naming the key as it was spelled, and what is wrong with it
+     * @throws IOException if a file cannot be read
+     */
+    public static MemberOptions from(Map<String, String> settings) throws IOException {
+        return MemberProperties.read(Settings.of(settings));
+    }
+
+    Optional<AddressPattern> pattern() {
+        return pattern;
+    }
+
+    /** Returns the addresses of the members that may become observers by themselves. */
+    Map<Integer, PeerAddress> invited() {
+        return pattern.map(AddressPattern::observers).orElse(Map.of());
+    }
+
+    boolean joinsByItself() {
+        return pattern.filter(all -> id > all.voters()).isPresent();
     }
 
     PeerAddress listenAddress() {
@@ -261,7 +294,7 @@ public final class MemberOptions {
                 + ", directory=" + directory + ", bootstrap=" + bootstrap + ", security=" + security
                 + ", allowInsecureNetwork=" + allowInsecureNetwork + ", zooKeeperPort=" + zooKeeperPort
                 + ", zooKeeperTlsAddress=" + zooKeeperTlsAddress + ", zooKeeperOptions=" + zooKeeperOptions
-                + ", backups=" + backups + ", electionTimeout=" + electionTimeout()
+                + ", pattern=" + pattern + ", backups=" + backups + ", electionTimeout=" + electionTimeout()
                 + ", connectionTimeout=" + connectionTimeout() + ", startTimeout=" + startTimeout()
                 + ", snapshotRecords=" + snapshotRecords() + ", snapshotBytes=" + snapshotBytes() + "]";
     }
@@ -281,6 +314,7 @@ public final class MemberOptions {
         private Optional<String> zooKeeperTlsAddress = Optional.empty();
         private ZooKeeperPortOptions zooKeeperOptions = ZooKeeperPortOptions.defaults();
         private Optional<BackupSchedule> backups = Optional.empty();
+        private Optional<AddressPattern> pattern = Optional.empty();
         private final EnsembleOptions.Builder common;
 
         private Builder(
@@ -319,6 +353,11 @@ public final class MemberOptions {
          */
         public Builder members(Map<Integer, String> value) {
             this.members = value;
+            return this;
+        }
+
+        Builder pattern(AddressPattern value) {
+            this.pattern = Optional.of(value);
             return this;
         }
 
@@ -408,8 +447,8 @@ public final class MemberOptions {
         }
 
         /**
-         * Sets how long {@link EnsembleMember#start()} waits for the recovery of the directory, and how long stopping
-         * waits for open files and threads; 1 ms to 1 day, 30 seconds by default.
+         * Sets how long {@link EnsembleMember#start()} waits for the member's name in DNS and for the recovery of the
+         * directory, and how long stopping waits for open files and threads; 1 ms to 1 day, 30 seconds by default.
          */
         public Builder startTimeout(Duration value) {
             common.startTimeout(value);

@@ -1,194 +1,67 @@
 package io.quorate.embedded;
 
-import static io.quorate.internal.Printable.printable;
+import static io.quorate.embedded.Settings.MEMBER;
+import static io.quorate.embedded.Settings.PRINCIPAL;
 
 import io.quorate.Bytes;
 import io.quorate.embedded.transport.OwnerOnly;
 import io.quorate.embedded.transport.PeerAddress;
+import io.quorate.embedded.zab.ZabConfig;
+import io.quorate.internal.Durations;
 import io.quorate.internal.PlainText;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.DateTimeException;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/**
- * Reads the configuration of a member from a properties file. Paths are relative to the directory of that file. Each
- * refusal names the file, the key, the valid values, and the value unless it is a secret.
- */
+/** Turns the {@link Settings} of a member into its options. */
 final class MemberProperties {
 
-    private static final long MAX_BYTES = 64 << 10;
-    private static final String MEMBER = "member.";
-    private static final String PRINCIPAL = "tls.member.";
-    private static final List<String> KEYS = List.of(
-            "cluster",
-            "member",
-            "member.ID",
-            "directory",
-            "bind",
-            "bootstrap",
-            "key.file",
-            "tls.certificate",
-            "tls.key",
-            "tls.trusted",
-            "tls.member.ID",
-            "allow.insecure.network",
-            "zookeeper.port",
-            "zookeeper.tls.address",
-            "zookeeper.max.request.bytes",
-            "zookeeper.open.paths",
-            "zookeeper.trusted.subjects",
-            "zookeeper.super.subject",
-            "zookeeper.super.digest",
-            "zookeeper.container.removal.delay",
-            "zookeeper.unused.container.lifetime",
-            "zookeeper.ttl.removal.delay",
-            "backup.directory",
-            "backup.interval",
-            "backup.keep",
-            "election.timeout",
-            "connection.timeout",
-            "start.timeout",
-            "snapshot.records",
-            "snapshot.bytes");
+    private static final int VOTERS = 3;
+    private static final Duration OBSERVER_TIMEOUT = Duration.ofMinutes(5);
 
-    /** The values that were not read yet. */
-    private final Map<String, String> values = new TreeMap<>();
+    /** The cluster's DNS and the JVM may each keep the former address of a pod for 30 seconds. */
+    private static final Duration START_TIMEOUT_OF_PODS = Duration.ofMinutes(2);
 
-    private final Path file;
+    private final Settings settings;
 
-    private MemberProperties(Path file) {
-        this.file = file.toAbsolutePath();
+    private MemberProperties(Settings settings) {
+        this.settings = settings;
     }
 
-    static MemberOptions load(Path file) throws IOException {
-        MemberProperties properties = new MemberProperties(file);
-        properties.read();
-        return properties.config();
+    static MemberOptions read(Settings settings) throws IOException {
+        return new MemberProperties(settings).options();
     }
 
-    private void read() throws IOException {
-        try {
-            if (Files.size(file) > MAX_BYTES) {
-                throw refused("has more than " + MAX_BYTES + " bytes; a member needs a few lines");
-            }
-            PlainText.parseProperties(Files.readAllBytes(file)).forEach((key, value) -> values.put(key, value.strip()));
-        } catch (NoSuchFileException e) {
-            throw new IOException(
-                    printable(file + " does not exist; write it as the operations page says, or name another file"), e);
-        } catch (IllegalArgumentException e) {
-            throw namesTheFile(e) ? e : refused(String.valueOf(e.getMessage()), e);
-        }
-    }
-
-    private boolean namesTheFile(IllegalArgumentException e) {
-        return String.valueOf(e.getMessage()).startsWith(file + ": ");
-    }
-
-    private MemberOptions config() throws IOException {
-        // First, because a misspelled key would otherwise be reported as missing.
-        refuse(key -> !KEYS.contains(key) && !key.startsWith(MEMBER) && !key.startsWith(PRINCIPAL));
-        String cluster = required("cluster");
-        int id = memberId();
-        Path directory = path("directory", required("directory"));
-        Map<Integer, String> members = members(id);
-        MemberOptions.Builder options = MemberOptions.builder(cluster, id, members, directory, security(members));
+    private MemberOptions options() throws IOException {
+        boolean isListed = !settings.has("addresses") && (settings.has("member") || settings.hasAnyBelow(MEMBER));
+        MemberOptions.Builder options = isListed ? listedMembers() : membersByPattern();
         MemberOptions base = build(options);
-        readDuration("election.timeout", options::electionTimeout);
-        readDuration("connection.timeout", options::connectionTimeout);
-        readDuration("start.timeout", options::startTimeout);
-        options.bootstrap(flag("bootstrap"))
-                .allowInsecureNetwork(flag("allow.insecure.network"))
-                .snapshotRecords((int) number("snapshot.records", base.snapshotRecords(), 1, Integer.MAX_VALUE))
-                .snapshotBytes(number("snapshot.bytes", base.snapshotBytes(), 1, Long.MAX_VALUE));
-        String port = values.get("zookeeper.port");
-        if (port != null) {
-            if (port.contains(":")) {
-                throw refused("zookeeper.port must be a number without an address, not \"" + port
-                        + "\": it is for clients on this machine; those on others need zookeeper.tls.address");
-            }
-            options.zooKeeperPort((int) number("zookeeper.port", 0, 0, MemberOptions.MAX_PORT));
-        }
+        settings.time("election.timeout", time -> options.electionTimeout(time).build());
+        settings.time(
+                "connection.timeout", time -> options.connectionTimeout(time).build());
+        settings.time("start.timeout", time -> options.startTimeout(time).build());
+        options.allowInsecureNetwork(settings.flag("allow.insecure.network", false))
+                .snapshotRecords(
+                        (int) settings.number("snapshot.records", base.snapshotRecords(), 1, Integer.MAX_VALUE))
+                .snapshotBytes(settings.number("snapshot.bytes", base.snapshotBytes(), 1, Long.MAX_VALUE));
+        readBackups(options);
+        settings.optional("zookeeper.port").map(this::zooKeeperPort).ifPresent(options::zooKeeperPort);
         address("bind").ifPresent(options::bind);
         address("zookeeper.tls.address").ifPresent(options::zooKeeperTlsAddress);
         options.zooKeeperOptions(zooKeeperOptions());
-        readBackups(options);
-        refuse(key -> true);
+        settings.checkAllTaken();
         return build(options);
-    }
-
-    private void readBackups(MemberOptions.Builder options) {
-        if (values.keySet().stream().noneMatch(key -> key.startsWith("backup."))) {
-            return;
-        }
-        BackupSchedule hourly = BackupSchedule.hourly(path("backup.directory", required("backup.directory")));
-        int keep = (int) number("backup.keep", hourly.keep(), 1, BackupSchedule.MAX_KEPT);
-        MemberOptions unused = build(options.backups(new BackupSchedule(hourly.directory(), hourly.interval(), keep)));
-        readDuration(
-                "backup.interval", interval -> options.backups(new BackupSchedule(hourly.directory(), interval, keep)));
-    }
-
-    private ZooKeeperPortOptions zooKeeperOptions() {
-        ZooKeeperPortOptions.Builder options = ZooKeeperPortOptions.builder();
-        readPortOption("zookeeper.max.request.bytes", value -> options.maxRequestBytes(Integer.parseInt(value)));
-        readPortOption("zookeeper.open.paths", value -> options.openPaths(split(value, ",")));
-        // Subjects contain commas. A semicolon within a subject follows a backslash.
-        readPortOption("zookeeper.trusted.subjects", value -> options.trustedSubjects(split(value, "(?<!\\\\);")));
-        readPortOption("zookeeper.super.subject", options::superSubject);
-        readPortOption("zookeeper.super.digest", options::superDigest);
-        readPortOption(
-                "zookeeper.container.removal.delay",
-                value -> options.containerRemovalDelay(Duration.parse("PT" + value)));
-        readPortOption(
-                "zookeeper.unused.container.lifetime",
-                value -> options.unusedContainerLifetime(Duration.parse("PT" + value)));
-        readPortOption("zookeeper.ttl.removal.delay", value -> options.ttlRemovalDelay(Duration.parse("PT" + value)));
-        return options.build();
-    }
-
-    private static List<String> split(String value, String separator) {
-        return value.isEmpty()
-                ? List.of()
-                : Stream.of(value.split(separator, -1)).map(String::strip).toList();
-    }
-
-    /** Reads an option of the ZooKeeper port and sets it, unless the file leaves it at its default. */
-    private void readPortOption(String key, Function<String, ZooKeeperPortOptions.Builder> option) {
-        String value = values.remove(key);
-        if (value == null) {
-            return;
-        }
-        try {
-            ZooKeeperPortOptions unused = option.apply(value).build();
-        } catch (NumberFormatException e) {
-            throw refused(key + " must be a whole number, not \"" + value + "\"", e);
-        } catch (DateTimeException e) {
-            throw refused(key + " must be a time such as 1s, 0.5s or 2m, not \"" + value + "\"", e);
-        } catch (IllegalArgumentException e) {
-            throw refused(key + " is not valid: " + e.getMessage(), e);
-        }
-    }
-
-    /** Fails if the file has other keys of a kind than those that were read. */
-    private void refuse(Predicate<String> kind) {
-        List<String> keys = values.keySet().stream().filter(kind).toList();
-        if (!keys.isEmpty()) {
-            throw refused("has keys that mean nothing: " + keys
-                    + "; correct or remove them. Those that mean something are " + KEYS);
-        }
     }
 
     /**
@@ -199,201 +72,257 @@ final class MemberProperties {
         try {
             return options.build();
         } catch (IllegalArgumentException e) {
-            throw refused(String.valueOf(e.getMessage()), e);
+            throw settings.refusedAsAWhole(String.valueOf(e.getMessage()), e);
         }
     }
 
-    // ---- the members
+    private void readBackups(MemberOptions.Builder options) {
+        if (settings.hasAnyBelow("backup.")) {
+            BackupSchedule hourly = BackupSchedule.hourly(settings.path("backup.directory"));
+            int keep = (int) settings.number("backup.keep", hourly.keep(), 1, BackupSchedule.MAX_KEPT);
+            options.backups(new BackupSchedule(hourly.directory(), hourly.interval(), keep));
+            settings.time(
+                    "backup.interval", time -> options.backups(new BackupSchedule(hourly.directory(), time, keep)));
+        }
+    }
+
+    // ---- the port for ZooKeeper clients
+
+    private int zooKeeperPort(String port) {
+        if (port.contains(":")) {
+            throw settings.refused(
+                    "zookeeper.port",
+                    "must be a number without an address, not \"" + port
+                            + "\": it is for clients on this machine; those on others need "
+                            + settings.name("zookeeper.tls.address"));
+        }
+        return (int) settings.number("zookeeper.port", port, 0, MemberOptions.MAX_PORT);
+    }
+
+    private ZooKeeperPortOptions zooKeeperOptions() {
+        ZooKeeperPortOptions.Builder options = ZooKeeperPortOptions.builder();
+        readPortOption("zookeeper.max.request.bytes", value -> options.maxRequestBytes(Integer.parseInt(value)));
+        readPortOption("zookeeper.open.paths", value -> options.openPaths(split(value, ",")));
+        // Subjects contain commas. A semicolon within a subject follows a backslash.
+        readPortOption("zookeeper.trusted.subjects", value -> options.trustedSubjects(split(value, "(?<!\\\\);")));
+        readPortOption("zookeeper.super.subject", options::superSubject);
+        readPortOption("zookeeper.super.digest", options::superDigest);
+        settings.time(
+                "zookeeper.container.removal.delay",
+                time -> options.containerRemovalDelay(time).build());
+        settings.time(
+                "zookeeper.unused.container.lifetime",
+                time -> options.unusedContainerLifetime(time).build());
+        settings.time(
+                "zookeeper.ttl.removal.delay",
+                time -> options.ttlRemovalDelay(time).build());
+        return options.build();
+    }
+
+    private static List<String> split(String value, String separator) {
+        return value.isEmpty()
+                ? List.of()
+                : Stream.of(value.split(separator, -1)).map(String::strip).toList();
+    }
+
+    /** Reads an option of the ZooKeeper port and sets it, unless it keeps its default. */
+    private void readPortOption(String key, Function<String, ZooKeeperPortOptions.Builder> option) {
+        settings.optional(key).ifPresent(value -> {
+            try {
+                ZooKeeperPortOptions unused = option.apply(value).build();
+            } catch (NumberFormatException e) {
+                throw settings.refused(key, "must be a whole number, not \"" + value + "\"");
+            } catch (IllegalArgumentException e) {
+                throw settings.refused(key, "is not valid: " + e.getMessage());
+            }
+        });
+    }
+
+    // ---- members with one address pattern
+
+    private MemberOptions.Builder membersByPattern() throws IOException {
+        AddressPattern pattern = pattern();
+        int id = idIn(pattern);
+        String cluster = settings.optional("cluster").or(pattern::name).orElseGet(() -> settings.required("cluster"));
+        Map<Integer, String> members = new TreeMap<>();
+        Map<Integer, String> principals = new TreeMap<>();
+        IntStream.concat(IntStream.rangeClosed(1, pattern.voters()), IntStream.of(id))
+                .forEach(each -> {
+                    members.put(
+                            each,
+                            address("addresses", () -> pattern.addressOf(each)).toString());
+                    principals.put(each, pattern.identityOf(each));
+                });
+        return MemberOptions.builder(cluster, id, members, settings.path("directory"), security(() -> principals))
+                .pattern(pattern)
+                .bootstrap(settings.flag("bootstrap", true) && id <= pattern.voters())
+                .startTimeout(START_TIMEOUT_OF_PODS);
+    }
+
+    private AddressPattern pattern() {
+        String text = settings.required("addresses");
+        if (!text.matches("[^{}$,]*(\\{ordinal}[^{}$,]*)+")) {
+            throw settings.refused(
+                    "addresses", "must be one pattern such as orders-{ordinal}.orders:7400, not \"" + text + "\"");
+        }
+        boolean hasIdentity = settings.has("tls.identity") && !settings.has("key.file");
+        return new AddressPattern(
+                text,
+                (int) settings.number("voters", VOTERS, 1, ZabConfig.MAX_VOTERS),
+                hasIdentity ? Optional.of(settings.required("tls.identity")) : Optional.empty(),
+                settings.time(
+                                "observer.timeout",
+                                time -> Durations.requireBetween(
+                                        "timeout", time, Duration.ofSeconds(1), Duration.ofDays(1)))
+                        .orElse(OBSERVER_TIMEOUT));
+    }
+
+    private int idIn(AddressPattern pattern) throws IOException {
+        if (settings.has("ordinal")) {
+            return 1 + (int) settings.number("ordinal", 0, 0, ZabConfig.MAX_MEMBERS - 1);
+        }
+        String host = settings.hostName();
+        return pattern.idOf(host)
+                .orElseThrow(() -> settings.refused(
+                        "addresses",
+                        "is " + pattern.text() + ", which does not fit the host name " + host
+                                + " with an ordinal below " + ZabConfig.MAX_MEMBERS
+                                + "; correct it, run the application as a StatefulSet, or set "
+                                + settings.name("ordinal")));
+    }
+
+    // ---- listed members
+
+    private MemberOptions.Builder listedMembers() throws IOException {
+        String cluster = settings.required("cluster");
+        int id = memberId();
+        Path directory = settings.path("directory");
+        Map<Integer, String> members = members(id);
+        return MemberOptions.builder(cluster, id, members, directory, security(() -> principals(members)))
+                .bootstrap(settings.flag("bootstrap", false));
+    }
 
     private int memberId() {
-        String value = required("member");
+        String value = settings.required("member");
         try {
             return Integer.parseInt(value);
         } catch (NumberFormatException e) {
-            throw refused("member must be the id of this member, such as 1, not \"" + value + "\"", e);
+            throw settings.refused("member", "must be the id of this member, such as 1, not \"" + value + "\"");
         }
     }
 
     private Map<Integer, String> members(int id) {
-        Map<Integer, String> members = numbered(MEMBER);
+        Map<Integer, String> members = settings.numbered(MEMBER);
         if (members.isEmpty()) {
-            throw refused("member.1 is missing; write a line member.ID = host:port for each member, this one included");
+            throw settings.refused(
+                    "member.1", "is missing; write a line member.ID = host:port for each member, this one included");
         }
         members.forEach((member, address) -> {
-            PeerAddress parsed = address(MEMBER + member, address);
-            if (parsed.port() == 0 && member != id) {
-                throw refused(MEMBER + member + " needs a port that others can know, not 0, in \"" + address + "\"");
+            if (address(MEMBER + member, () -> PeerAddress.parse(address)).port() == 0 && member != id) {
+                throw settings.refused(
+                        MEMBER + member, "needs a port that others can know, not 0, in \"" + address + "\"");
             }
         });
         if (!members.containsKey(id)) {
-            throw refused("member must be one of " + members.keySet() + ", which have an address here, not " + id);
+            throw settings.refused(
+                    "member", "must be one of " + members.keySet() + ", which have an address here, not " + id);
         }
         return members;
     }
 
-    private PeerAddress address(String key, String value) {
+    private PeerAddress address(String key, Supplier<PeerAddress> parser) {
         try {
-            return PeerAddress.parse(value);
+            return parser.get();
         } catch (IllegalArgumentException e) {
-            throw refused(key + " must be an address: " + e.getMessage(), e);
+            throw settings.refused(key, "must be an address: " + e.getMessage());
         }
     }
 
     private Optional<String> address(String key) {
-        String value = values.remove(key);
-        if (value != null) {
-            PeerAddress unused = address(key, value);
-        }
-        return Optional.ofNullable(value);
-    }
-
-    private Map<Integer, String> numbered(String prefix) {
-        Map<Integer, String> found = new TreeMap<>();
-        for (String key : new TreeSet<>(values.keySet())) {
-            if (key.startsWith(prefix)) {
-                found.put(idIn(key, prefix), String.valueOf(values.remove(key)));
-            }
-        }
-        return found;
-    }
-
-    private int idIn(String key, String prefix) {
-        String end = key.substring(prefix.length());
-        // With leading zeros, 1 and 01 would be two lines for one member.
-        if (!end.matches("0|[1-9][0-9]{0,8}")) {
-            throw refused(key + " must end with the id of a member, such as " + prefix + "1");
-        }
-        return Integer.parseInt(end);
+        return settings.optional(key)
+                .map(value -> address(key, () -> PeerAddress.parse(value)).toString());
     }
 
     // ---- security
 
-    private MemberSecurity security(Map<Integer, String> members) throws IOException {
-        String key = values.remove("key.file");
-        String certificate = values.remove("tls.certificate");
-        if ((key == null) == (certificate == null)) {
-            throw refused("must have either key.file or tls.certificate, tls.key, tls.trusted and tls.member.ID");
+    private MemberSecurity security(Supplier<Map<Integer, String>> principals) throws IOException {
+        if (settings.has("key.file") == (settings.has("tls.certificate") || settings.has("tls.directory"))) {
+            throw settings.refusedAsAWhole(
+                    "must have either " + settings.name("key.file") + " or " + settings.name("tls.certificate") + " or "
+                            + settings.name("tls.directory"),
+                    null);
         }
-        if (key != null) {
-            return sharedKey(path("key.file", key));
+        if (settings.has("key.file")) {
+            return sharedKey(settings.path("key.file"));
         }
+        Optional<Path> directory =
+                Optional.of("tls.directory").filter(settings::has).map(settings::path);
         return new MemberSecurity.MutualTls(
-                path("tls.certificate", String.valueOf(certificate)),
-                path("tls.key", required("tls.key")),
-                path("tls.trusted", required("tls.trusted")),
-                principals(members));
+                tlsFile("tls.certificate", directory, "tls.crt"),
+                tlsFile("tls.key", directory, "tls.key"),
+                tlsFile("tls.trusted", directory, "ca.crt"),
+                principals.get());
+    }
+
+    /** Returns the file that a key names, or else the one that cert-manager writes into a directory. */
+    private Path tlsFile(String key, Optional<Path> directory, String name) {
+        if (directory.isEmpty() || settings.has(key)) {
+            return settings.path(key);
+        }
+        Path file = directory.get().resolve(name);
+        if (!Files.exists(file)) {
+            throw settings.refused(
+                    "tls.directory",
+                    "names " + directory.get() + ", which has no " + name + "; mount the secret there, or set "
+                            + settings.name(key));
+        }
+        return file;
     }
 
     private Map<Integer, String> principals(Map<Integer, String> members) {
-        Map<Integer, String> principals = numbered(PRINCIPAL);
+        Map<Integer, String> principals = settings.numbered(PRINCIPAL);
         if (!principals.keySet().equals(members.keySet())) {
-            throw refused("tls.member.ID must be there for each of the members " + members.keySet()
-                    + " and for no other id, not for " + principals.keySet()
-                    + "; it says which name or subject the certificate of that member has");
+            throw settings.refused(
+                    "tls.member.ID",
+                    "must be there for each of the members " + members.keySet()
+                            + " and for no other id, not for " + principals.keySet()
+                            + "; it says which name or subject the certificate of that member has");
         }
         Map<String, Integer> owners = new TreeMap<>();
         principals.forEach((member, principal) -> {
             Integer other = owners.put(principal, member);
             if (principal.isEmpty() || other != null) {
-                throw refused(PRINCIPAL + member + " must be what the certificate of member " + member
-                        + " says and that of no other member, not \"" + principal + "\"");
+                throw settings.refused(
+                        PRINCIPAL + member,
+                        "must be what the certificate of member " + member + " says and that of no other member, not \""
+                                + principal + "\"");
             }
         });
         return principals;
     }
 
     private MemberSecurity sharedKey(Path from) throws IOException {
-        String names = "key.file names " + from + ", which ";
+        String names = "names " + from + ", which ";
         String remedy = "; copy that of the other members, or write the first one with: openssl rand -hex 32";
         try {
             OwnerOnly.check(from);
-            if (Files.size(from) > MAX_BYTES) {
-                throw refused(names + "is too long to be the file of a key" + remedy);
+            if (Files.size(from) <= Settings.MAX_BYTES) {
+                String digits = PlainText.of(Files.readAllBytes(from)).strip();
+                return new MemberSecurity.SharedKey(Bytes.of(HexFormat.of().parseHex(digits)));
             }
-            byte[] secret = HexFormat.of()
-                    .parseHex(PlainText.of(Files.readAllBytes(from)).strip());
-            return new MemberSecurity.SharedKey(Bytes.of(secret));
         } catch (NoSuchFileException e) {
-            throw new IOException(printable(file + ": " + names + "does not exist" + remedy), e);
+            throw new IOException(settings.about("key.file", names + "does not exist" + remedy), e);
         } catch (IOException e) {
-            throw new IOException(
-                    printable(file + ": key.file names " + from + ", which cannot be used: " + e.getMessage()), e);
+            throw new IOException(settings.about("key.file", names + "cannot be used: " + e.getMessage()), e);
         } catch (IllegalArgumentException e) {
             // The exception of the parser would show a part of the key, so it must not become the cause.
-            throw namesTheFile(e) ? e : refused(names + unusable(e) + remedy);
+            throw settings.refused("key.file", names + unusable(e) + remedy);
         }
+        throw settings.refused("key.file", names + "is too long to be the file of a key" + remedy);
     }
 
     private static String unusable(IllegalArgumentException e) {
         String message = String.valueOf(e.getMessage());
         return message.startsWith("a cluster key") ? "is too short: " + message : "does not hold hexadecimal digits";
-    }
-
-    // ---- single values
-
-    private String required(String key) {
-        String value = values.remove(key);
-        if (value == null || value.isEmpty()) {
-            throw refused(key + " is missing; add a line: " + key + " = …");
-        }
-        return value;
-    }
-
-    private boolean flag(String key) {
-        String value = values.remove(key);
-        if (value == null || value.equals("false")) {
-            return false;
-        }
-        if (!value.equals("true")) {
-            throw refused(key + " must be true or false, not \"" + value + "\"");
-        }
-        return true;
-    }
-
-    private long number(String key, long otherwise, long least, long most) {
-        String value = values.remove(key);
-        try {
-            long number = value == null ? otherwise : Long.parseLong(value);
-            if (number >= least && number <= most) {
-                return number;
-            }
-        } catch (NumberFormatException e) {
-            // Reported below.
-        }
-        throw refused(key + " must be a number from " + least + " to " + most + ", not \"" + value + "\"");
-    }
-
-    /** Reads a time and sets it, unless the file leaves it at its default. */
-    private void readDuration(String key, Function<Duration, MemberOptions.Builder> option) {
-        String value = values.remove(key);
-        if (value == null) {
-            return;
-        }
-        try {
-            MemberOptions unused = option.apply(Duration.parse("PT" + value)).build();
-        } catch (DateTimeException | ArithmeticException e) {
-            throw refused(key + " must be a time such as 1s, 0.5s or 2m, not \"" + value + "\"", e);
-        } catch (IllegalArgumentException e) {
-            throw refused(key + " is out of range, \"" + value + "\": " + e.getMessage(), e);
-        }
-    }
-
-    private Path path(String key, String text) {
-        try {
-            if (text.isEmpty()) {
-                throw refused(key + " is missing; name a file or directory");
-            }
-            return file.resolveSibling(text);
-        } catch (InvalidPathException e) {
-            throw refused(key + " must be a path, not \"" + text + "\": " + e.getReason(), e);
-        }
-    }
-
-    private IllegalArgumentException refused(String what) {
-        return refused(what, null);
-    }
-
-    private IllegalArgumentException refused(String what, @Nullable Throwable cause) {
-        return new IllegalArgumentException(printable(file + ": " + what), cause);
     }
 }

@@ -38,10 +38,11 @@ public sealed interface MemberSecurity {
      * changed, so that certificates can be replaced while the member runs.
      *
      * @param certificate the certificate of this member, and behind it those that lead to a trusted one
-     * @param privateKey its private key, PKCS#8, unencrypted, readable by its owner only
+     * @param privateKey its private key, in PKCS#8, PKCS#1 or SEC 1, unencrypted, and not readable by other users
      * @param trusted the certificates of the authorities that sign members' certificates, one or more
      * @param principals for each member, this one included, what its certificate must say: a DNS name of its subject
-     *     alternative names, or its whole subject as in RFC 2253, such as {@code CN=member-1,O=Example}
+     *     alternative names, which may be a wildcard, or its whole subject as in RFC 2253, such as
+     *     {@code CN=member-1,O=Example}
      */
     record MutualTls(Path certificate, Path privateKey, Path trusted, Map<Integer, String> principals)
             implements MemberSecurity {

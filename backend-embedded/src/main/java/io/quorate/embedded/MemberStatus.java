@@ -1,12 +1,18 @@
 package io.quorate.embedded;
 
+import io.quorate.embedded.member.Alerts;
 import io.quorate.embedded.member.DiskMetrics;
 import io.quorate.embedded.member.Lifecycle;
 import io.quorate.embedded.member.Member;
+import io.quorate.embedded.zab.MemberList;
 import io.quorate.embedded.zab.RoleName;
 import io.quorate.internal.Printable;
 import io.quorate.spi.BackendView;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -23,10 +29,7 @@ import java.util.OptionalLong;
  * @param sessions how many sessions are connected to it
  * @param state how much it keeps, and how much it may keep
  * @param disk how fast its disk is; empty if it keeps its data in memory, or does not run
- * @param alert the problems of the running member that need an operator: damaged files, lost data, a disk that is
- *     nearly full or slow, entries that nearly fill the heap, a certificate that expires, a member that is refused
- *     because of its configuration. An alert ends with its cause, except that of damaged files, which lasts until the
- *     member is restarted
+ * @param alerts the problems of the running member that need an operator. An alert ends with its cause
  * @param failure why it failed, if it did
  */
 public record MemberStatus(
@@ -39,13 +42,20 @@ public record MemberStatus(
         int sessions,
         StateStatus state,
         Optional<Disk> disk,
-        Optional<String> alert,
+        Map<AlertKind, String> alerts,
         Optional<String> failure) {
 
     /** Escapes foreign text in the alert and the failure. */
     public MemberStatus {
-        alert = alert.map(Printable::printable);
+        Map<AlertKind, String> escaped = new EnumMap<>(AlertKind.class);
+        alerts.forEach((kind, text) -> escaped.put(kind, Printable.printable(text)));
+        alerts = Collections.unmodifiableMap(escaped);
         failure = failure.map(Printable::printable);
+    }
+
+    /** Returns all alerts as one text; empty if there is none. */
+    public Optional<String> alert() {
+        return alerts.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", alerts.values()));
     }
 
     /** Whether a member runs. */
@@ -76,12 +86,13 @@ public record MemberStatus(
                 0,
                 StateStatus.NONE,
                 Optional.empty(),
-                Optional.empty(),
+                Map.of(),
                 Optional.empty());
     }
 
     static MemberStatus of(Member member) {
-        return new MemberStatus(
+        Alerts alerts = member.alerts();
+        MemberStatus plain = new MemberStatus(
                 member.id(),
                 conditionOf(member),
                 roleOf(member),
@@ -91,15 +102,25 @@ public record MemberStatus(
                 member.serving().sessions(),
                 StateStatus.of(member),
                 member.diskMetrics().map(Disk::of),
-                member.alerts().stream().reduce((first, second) -> first + "; " + second),
+                Map.of(),
                 Optional.ofNullable(member.failure()).map(MemberStatus::describe));
+        return plain.withAlert(AlertKind.DAMAGED_FILES, alerts.damage())
+                .withAlert(AlertKind.EXCLUDED, alerts.exclusion())
+                .withAlert(AlertKind.NO_VOTE, alerts.lostVote())
+                .withAlert(AlertKind.DISK, alerts.disk())
+                .withAlert(AlertKind.HEAP, alerts.heap())
+                .withAlert(AlertKind.HEAP, alerts.snapshot());
     }
 
     /** Returns the same status with one more alert. */
-    MemberStatus withAlert(String what) {
-        String all = alert.map(known -> known + "; " + what).orElse(what);
-        return new MemberStatus(
-                id, condition, role, epoch, applied, digest, sessions, state, disk, Optional.of(all), failure);
+    MemberStatus withAlert(AlertKind kind, String what) {
+        Map<AlertKind, String> all = new HashMap<>(alerts);
+        all.merge(kind, what, (first, second) -> first + "; " + second);
+        return new MemberStatus(id, condition, role, epoch, applied, digest, sessions, state, disk, all, failure);
+    }
+
+    MemberStatus withAlert(AlertKind kind, Optional<String> what) {
+        return what.isEmpty() ? this : withAlert(kind, what.get());
     }
 
     private static String describe(Throwable failure) {
@@ -123,6 +144,9 @@ public record MemberStatus(
         if (!member.isServing()) {
             return BackendView.Role.LOOKING;
         }
+        if (member.members().has(member.id(), MemberList.Part.OBSERVER)) {
+            return BackendView.Role.OBSERVER;
+        }
         return member.role() == RoleName.LEADING ? BackendView.Role.LEADER : BackendView.Role.FOLLOWER;
     }
 
@@ -143,7 +167,7 @@ public record MemberStatus(
                 reachable && newest.isPresent()
                         ? OptionalLong.of(Math.max(0, newest.getAsLong() - applied))
                         : OptionalLong.empty(),
-                failure.or(() -> alert));
+                failure.or(this::alert));
     }
 
     /** Returns one line for people. */
@@ -153,7 +177,7 @@ public record MemberStatus(
                 ? role + " epoch " + epoch + " applied " + applied + " sessions " + sessions
                 : condition + failure.map(why -> ": " + why).orElse("");
         return "member " + id + " " + present
-                + alert.map(what -> " ALERT: " + what).orElse("");
+                + alert().map(what -> " ALERT: " + what).orElse("");
     }
 
     /**

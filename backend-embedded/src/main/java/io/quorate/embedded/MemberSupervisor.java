@@ -12,11 +12,10 @@ import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.BackendView;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.locks.Condition;
@@ -34,6 +33,9 @@ final class MemberSupervisor extends Host.Supervisor {
 
     /** After so many ticks without a leader, the member reports what is missing. */
     private static final int LEADERLESS_WARNING_TICKS = 5 * Host.TICKS_PER_ELECTION;
+
+    /** A member stays ready for so many ticks without serving, because its clients wait for an election. */
+    private static final int READY_TICKS = 3 * Host.TICKS_PER_ELECTION;
 
     /**
      * The state of a member and of its ensemble, as the member knew them at one moment.
@@ -56,10 +58,14 @@ final class MemberSupervisor extends Host.Supervisor {
     private final Supplier<TcpNetwork> network;
     private final Supplier<EnsembleDirectory> directory;
     private final Supplier<Optional<String>> backupAlert;
+    private final Optional<AutomaticObservers> observers;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition servingChanged = lock.newCondition();
     private volatile boolean serving;
+    private volatile boolean ready;
     private boolean over;
+    private int idleTicks;
+    private int ticksSinceReport;
     private int leaderlessTicks;
     private List<String> mistakes = List.of();
     private long refusedAsTwin;
@@ -91,25 +97,31 @@ final class MemberSupervisor extends Host.Supervisor {
         this.config = config;
         this.addresses = addresses;
         this.network = network;
+        this.observers = config.pattern().map(pattern -> new AutomaticObservers(config, pattern));
         this.beginsAsNew = config.bootstrap();
         this.known = alone(MemberStatus.stopped(config.id()));
     }
 
     /** Returns the known state of a member without connections. */
     private Known alone(MemberStatus status) {
-        return new Known(status, 0, Set.of(), MemberList.of(config.members().keySet()), 0, 0, Map.of());
+        return new Known(status, 0, Set.of(), configuredMembers(), 0, 0, Map.of());
+    }
+
+    private MemberList configuredMembers() {
+        return MemberList.of(config.members().keySet().stream()
+                .filter(id -> id != config.id() || !config.joinsByItself())
+                .toList());
     }
 
     // ---- what any thread may ask
 
     MemberStatus status() {
-        MemberStatus present = known.status();
-        for (Optional<String> alert :
-                List.of(network.get().alert(), network.get().expiringCertificates(), backupAlert.get())) {
-            present = alert.map(present::withAlert).orElse(present);
-        }
+        MemberStatus present = known.status()
+                .withAlert(AlertKind.CONNECTION, network.get().alert())
+                .withAlert(AlertKind.CERTIFICATE, network.get().expiringCertificates())
+                .withAlert(AlertKind.BACKUP, backupAlert.get());
         for (String alert : network.get().memberAlerts()) {
-            present = present.withAlert(alert);
+            present = present.withAlert(AlertKind.SETTINGS, alert);
         }
         return present;
     }
@@ -121,6 +133,10 @@ final class MemberSupervisor extends Host.Supervisor {
 
     boolean isServing() {
         return serving;
+    }
+
+    boolean isReady() {
+        return ready;
     }
 
     boolean awaitServing(long nanos) throws InterruptedException {
@@ -138,36 +154,11 @@ final class MemberSupervisor extends Host.Supervisor {
 
     @Override
     BackendView describe() {
-        Known now = known;
-        List<BackendView.Member> views = now.members().members().keySet().stream()
-                .map(id -> view(id, now))
-                .toList();
-        BackendView.Role own = now.status().role();
-        boolean serves = own == BackendView.Role.LEADER || own == BackendView.Role.FOLLOWER;
-        return new BackendView("embedded", now.leader() != 0 && serves, views);
+        return view().describe();
     }
 
-    private BackendView.Member view(int id, Known now) {
-        if (id == config.id()) {
-            return status().view(OptionalLong.of(now.commitIndex()));
-        }
-        BackendView.Role role = BackendView.Role.UNREACHABLE;
-        if (now.connected().contains(id) && now.leader() == 0) {
-            role = BackendView.Role.LOOKING;
-        } else if (now.connected().contains(id)) {
-            role = id == now.leader() ? BackendView.Role.LEADER : BackendView.Role.FOLLOWER;
-        }
-        // Only the leader knows how far the others are.
-        Long behind = now.behind().get(id);
-        return new BackendView.Member(
-                "member-" + id,
-                role,
-                OptionalLong.empty(),
-                Optional.empty(),
-                OptionalInt.empty(),
-                OptionalInt.empty(),
-                behind == null ? OptionalLong.empty() : OptionalLong.of(behind),
-                Optional.empty());
+    private ClusterView view() {
+        return new ClusterView(config, known, status(), network.get().reports());
     }
 
     // ---- beginning
@@ -180,10 +171,16 @@ final class MemberSupervisor extends Host.Supervisor {
                     + new TreeSet<>(config.members().keySet()) + ", and waits for one that has data. A new cluster"
                     + " needs empty directories, and the ids 1, 2, … up to " + ZabConfig.MAX_VOTERS + " without a gap";
             log.warn("{}", why);
-            status = status.withAlert(why);
+            status = status.withAlert(AlertKind.SETTINGS, why);
         } else if (config.members().size() > 1) {
-            status = status.withAlert("waits for all other members, to begin a new cluster with them: start those that"
-                    + " do not run, and set bootstrap=true for all");
+            status = status.withAlert(
+                    AlertKind.NO_LEADER,
+                    "waits for all other members, to begin a new cluster with them: "
+                            + config.pattern()
+                                    .map(
+                                            pattern -> "run at least " + pattern.voters()
+                                                    + " replicas, with podManagementPolicy Parallel and publishNotReadyAddresses")
+                                    .orElse("start those that do not run, and set bootstrap=true for all"));
         }
         known = alone(status);
         started.complete(null);
@@ -195,7 +192,9 @@ final class MemberSupervisor extends Host.Supervisor {
      * @param others what the others have
      */
     void beginAs(BootstrapStatus others) {
-        if (others == BootstrapStatus.ESTABLISHED) {
+        if (others == BootstrapStatus.ESTABLISHED && config.pattern().isPresent()) {
+            log.info("member {} has an empty directory, and gets everything from the others", config.id());
+        } else if (others == BootstrapStatus.ESTABLISHED) {
             log.warn(
                     "member {} is configured to begin a new cluster, but others have begun it before: it gets everything"
                             + " from them, and does not vote before; take bootstrap out of its configuration",
@@ -306,9 +305,7 @@ final class MemberSupervisor extends Host.Supervisor {
         if (!list.members().isEmpty()) {
             return list;
         }
-        return hasData(member)
-                ? member.members()
-                : MemberList.of(config.members().keySet());
+        return hasData(member) ? member.members() : configuredMembers();
     }
 
     private String whatIsMissing(Member member) {
@@ -319,12 +316,16 @@ final class MemberSupervisor extends Host.Supervisor {
                 + (hasData ? " finds no leader" : " has no data, and there is no leader to get any from")
                 + "; of the others, " + others + ", it is connected to " + new TreeSet<>(member.connected())
                 + network.get().failures().map(why -> "; it " + why).orElse("");
-        if (hasData) {
+        Optional<String> refusal = observers.flatMap(AutomaticObservers::refusal);
+        if (refusal.isPresent()) {
+            return what + ". No voter accepts it as an observer: " + refusal.get();
+        } else if (hasData) {
             return what + ". " + (membersOf(member).voters().size() / 2 + 1) + " members must run and reach each other";
         } else if (member.members().members().size() != config.members().size()) {
             return what + ". Its directory was created with another number of members, and has no data: stop this"
                     + " member, delete its directory, and start it again";
-        } else if (network.get().alert().isPresent()
+        } else if (config.pattern().isPresent()
+                || network.get().alert().isPresent()
                 || !network.get().memberAlerts().isEmpty()) {
             // A new cluster would not help, and might lose the data of the others.
             return what;
@@ -339,6 +340,7 @@ final class MemberSupervisor extends Host.Supervisor {
     @Override
     void update(List<Member> running) {
         if (running.isEmpty()) {
+            ready = false;
             publish(alone(MemberStatus.stopped(config.id())), false, true);
         }
         running.forEach(member -> {
@@ -347,7 +349,21 @@ final class MemberSupervisor extends Host.Supervisor {
             publish(member);
             // After the status, so that a caller whose change is complete sees it there.
             changes.update(member);
+            observers.ifPresent(automatic -> automatic.tick(member, network.get()));
+            updateReadiness(member);
+            if (++ticksSinceReport >= Host.TICKS_PER_ELECTION) {
+                ticksSinceReport = 0;
+                network.get().report(ClusterView.report(known, status()));
+            }
         });
+    }
+
+    private void updateReadiness(Member member) {
+        idleTicks = serving ? 0 : idleTicks + 1;
+        boolean isOut = member.lifecycle() != Lifecycle.RUNNING
+                || idleTicks > READY_TICKS
+                || known.status().alerts().containsKey(AlertKind.EXCLUDED);
+        ready = !isOut && (ready || (serving && view().isSettled()));
     }
 
     /** Compares the configuration with the members of the ensemble, and logs each new mistake. */
@@ -363,7 +379,13 @@ final class MemberSupervisor extends Host.Supervisor {
         Set<Integer> unnamed = new TreeSet<>(voters);
         unnamed.removeAll(config.members().keySet());
         List<String> found = new ArrayList<>();
-        if (config.bootstrap() && config.namesInitialMembers() && !unnamed.isEmpty()) {
+        if (config.pattern().isPresent()) {
+            int wanted = config.pattern().get().voters();
+            if (voters.size() != wanted || Collections.max(voters) != wanted) {
+                found.add("the settings of member " + config.id() + " name " + wanted + " voters, but the voters are "
+                        + voters + ": correct the setting voters, or change them with quorate member");
+            }
+        } else if (config.bootstrap() && config.namesInitialMembers() && !unnamed.isEmpty()) {
             found.add("member " + config.id() + " has bootstrap=true, but its configuration does not name the voters "
                     + unnamed + ". If the members "
                     + new TreeSet<>(config.members().keySet())
@@ -379,12 +401,13 @@ final class MemberSupervisor extends Host.Supervisor {
     }
 
     private void publish(Member member) {
-        MemberStatus present = MemberStatus.of(member);
+        MemberStatus present =
+                MemberStatus.of(member).withAlert(AlertKind.NO_LEADER, observers.flatMap(AutomaticObservers::alert));
         if (leaderlessTicks >= LEADERLESS_WARNING_TICKS && member.leader() == 0) {
-            present = present.withAlert(whatIsMissing(member));
+            present = present.withAlert(AlertKind.NO_LEADER, whatIsMissing(member));
         }
         for (String mistake : mistakes) {
-            present = present.withAlert(mistake);
+            present = present.withAlert(AlertKind.SETTINGS, mistake);
         }
         Known now = new Known(
                 present,
@@ -394,6 +417,10 @@ final class MemberSupervisor extends Host.Supervisor {
                 member.logEnd(),
                 member.peer().commitIndex(),
                 member.peer().behind());
+        if (present.role() != known.status().role() || !now.connected().equals(known.connected())) {
+            // The next tick sends a report.
+            ticksSinceReport = Host.TICKS_PER_ELECTION;
+        }
         publish(now, member.isServing(), member.lifecycle().isOver());
     }
 

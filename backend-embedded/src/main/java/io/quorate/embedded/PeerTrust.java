@@ -11,7 +11,9 @@ import io.quorate.internal.EscapingLogger;
 import java.io.IOException;
 import java.net.UnknownHostException;
 import java.security.SecureRandom;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -28,7 +30,11 @@ final class PeerTrust {
         this.config = config;
         if (config.security() instanceof MemberSecurity.MutualTls tls) {
             TlsFiles files = new TlsFiles(tls.certificate(), tls.privateKey(), tls.trusted());
-            this.security = new TlsSecurity(files, tls.principals(), config.id(), random, wallMillis);
+            Map<Integer, String> principals = new TreeMap<>(tls.principals());
+            config.pattern()
+                    .ifPresent(pattern ->
+                            pattern.observers().keySet().forEach(id -> principals.put(id, pattern.identityOf(id))));
+            this.security = new TlsSecurity(files, principals, config.id(), random, wallMillis);
         } else {
             MemberSecurity.SharedKey shared = (MemberSecurity.SharedKey) config.security();
             ClusterKey key = new ClusterKey(shared.secret().toByteArray());
@@ -97,6 +103,10 @@ final class PeerTrust {
     String identityOf(int member, PeerAddress address, MemberList.Entry recorded) {
         if (!(config.security() instanceof MemberSecurity.MutualTls tls)) {
             return "";
+        }
+        Optional<String> shared = config.pattern().flatMap(AddressPattern::sharedIdentity);
+        if (shared.isPresent()) {
+            return shared.get();
         }
         boolean followsHost = recorded.identity().isEmpty()
                 || recorded.address().isEmpty()

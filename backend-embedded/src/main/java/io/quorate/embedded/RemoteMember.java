@@ -1,13 +1,17 @@
 package io.quorate.embedded;
 
+import static io.quorate.internal.Printable.printable;
+
 import io.quorate.BackendUnavailableException;
 import io.quorate.embedded.session.Environment;
 import io.quorate.embedded.transport.AddressBook;
 import io.quorate.embedded.transport.BootstrapStatus;
+import io.quorate.embedded.transport.CommandCalls;
 import io.quorate.embedded.transport.Driving;
 import io.quorate.embedded.transport.PeerAddress;
-import io.quorate.embedded.transport.TcpNetwork;
 import io.quorate.embedded.transport.TcpSettings;
+import io.quorate.spi.BackendView;
+import io.quorate.spi.kit.ViewText;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -17,7 +21,7 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Changes the members of a running ensemble from another process, such as a script.
+ * Shows and changes the members of a running ensemble from another process, such as a script.
  *
  * <p>It connects like a member, with the configuration of one. It asks that member first, and then the others. Each
  * call opens a connection and closes it. If the configuration has the identity of the member that is added, the
@@ -40,13 +44,25 @@ public final class RemoteMember {
     }
 
     /**
+     * Returns all members as the first one that answers sees them. This needs no quorum.
+     *
+     * @throws IllegalStateException if that member refuses the question, or runs an earlier release
+     * @throws BackendUnavailableException if no member can be asked
+     */
+    public BackendView describe() {
+        String answer = ask(MemberCommands.DESCRIBE, 0, Duration.ZERO);
+        return ViewText.parse(answer)
+                .orElseThrow(() -> new IllegalStateException(printable("the member sent no description: " + answer)));
+    }
+
+    /**
      * Adds a member as {@link EnsembleMember#addMember} does, and waits until it votes.
      *
      * @throws IllegalStateException with the reason if the ensemble refuses the change, or it is not complete in time
      * @throws BackendUnavailableException if no member can be asked
      */
     public void addMember(int id, String address, Duration timeout) {
-        ask(command("add", id, address, timeout), 0, timeout);
+        change(command("add", id, address, timeout), 0, timeout);
     }
 
     /**
@@ -56,7 +72,7 @@ public final class RemoteMember {
      * @throws BackendUnavailableException if no member can be asked
      */
     public void addObserver(int id, String address, Duration timeout) {
-        ask(command("observe", id, address, timeout), 0, timeout);
+        change(command("observe", id, address, timeout), 0, timeout);
     }
 
     /**
@@ -66,7 +82,7 @@ public final class RemoteMember {
      * @throws BackendUnavailableException if no other member can be asked
      */
     public void removeMember(int id, Duration timeout) {
-        ask(command("remove", id, "", timeout), id, timeout);
+        change(command("remove", id, "", timeout), id, timeout);
     }
 
     /** Adds the identity if this configuration has it: the member that is asked may have read an older file. */
@@ -77,19 +93,22 @@ public final class RemoteMember {
         return action + " " + id + " " + address + " " + timeout.toMillis() + " " + identity;
     }
 
-    private void ask(String command, int except, Duration timeout) {
-        TcpSettings settings = settings();
+    private void change(String command, int except, Duration timeout) {
+        String refusal = ask(command, except, timeout);
+        if (!refusal.isEmpty()) {
+            throw new IllegalStateException(refusal);
+        }
+    }
+
+    private String ask(String command, int except, Duration timeout) {
+        CommandCalls calls = new CommandCalls(settings());
         List<Integer> members = new ArrayList<>(new TreeSet<>(config.members().keySet()));
         members.sort(Comparator.comparing(id -> id != config.id()));
         members.removeIf(id -> id == except);
         List<String> failures = new ArrayList<>();
         for (int member : members) {
             try {
-                String refusal = TcpNetwork.ask(settings, member, command, timeout);
-                if (refusal.isEmpty()) {
-                    return;
-                }
-                throw new IllegalStateException(refusal);
+                return calls.ask(member, command, timeout);
             } catch (IOException e) {
                 failures.add("member " + member + ": " + e.getMessage());
             }

@@ -6,6 +6,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import com.tngtech.archunit.core.domain.JavaClass;
 import io.quorate.architecture.testing.ArchitectureContract;
 import io.quorate.architecture.testing.ArchitectureRules;
+import io.quorate.internal.FileAccess;
 import io.quorate.internal.Printable;
 import io.quorate.text.testing.PublicTextContract;
 import java.util.Set;
@@ -101,7 +102,8 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
                                 "io.quorate.embedded.log",
                                 "io.quorate.embedded.zab",
                                 "org.jspecify.annotations")
-                        .or(JavaClass.Predicates.type(Printable.class)))
+                        .or(JavaClass.Predicates.type(Printable.class))
+                        .or(JavaClass.Predicates.type(FileAccess.class)))
                 .because("the jar of quorate-log contains these classes, and no logger"));
     }
 

@@ -146,7 +146,7 @@ final class DurableEnsemble implements AutoCloseable {
                 .onLoop(() -> ensemble.host().members().stream()
                         .filter(member -> member.id() == id)
                         .findFirst()
-                        .map(Member::alerts)
+                        .map(member -> member.alerts().all())
                         .orElseGet(List::of));
     }
 

@@ -205,7 +205,7 @@ class MemberOptionsTest {
         assertRefused(COMPLETE + "snapshot.bytes = many\n", "snapshot.bytes must be a number", "\"many\"");
         assertRefused(COMPLETE + "start.timeout = 1e9s\n", "start.timeout must be a time", "\"1e9s\"");
         assertRefused(COMPLETE + "start.timeout = 0s\n", "start.timeout is out of range", "\"0s\"", "1 ms to 1 day");
-        assertRefused(COMPLETE + "election.timeout = 1ms\n", "election.timeout must be a time", "\"1ms\"");
+        assertRefused(COMPLETE + "election.timeout = 1ms\n", "election.timeout is out of range", "\"1ms\"");
         assertRefused(COMPLETE + "election.timeout = 1h\n", "election.timeout is out of range", "50 ms to 30 s");
         assertRefused(COMPLETE + "cluster = others\n", "cluster is there twice");
         assertRefused(
@@ -243,7 +243,7 @@ class MemberOptionsTest {
         secret("0f".repeat(32));
         assumeTrue(Files.getFileStore(file).supportsFileAttributeView(PosixFileAttributeView.class));
         Path key = directory.resolve("secret");
-        for (String permissions : List.of("rw-r-----", "rw----r--", "rw--w----")) {
+        for (String permissions : List.of("rw-r--r--", "rw----r--", "rw-----w-")) {
             restrict(key, permissions);
             assertThatThrownBy(() -> MemberOptions.load(file))
                     .isInstanceOf(IOException.class)

@@ -536,14 +536,14 @@ class TlsMembersTest {
 
     @Test
     void alertsNameTheCertificatesThatExpireAndEndWithThem() throws Exception {
-        String authority = make("old-authority", "old-authority", 60);
+        String authority = make("old-authority", "old-authority", 160);
         Path trusted = Files.writeString(certificates.resolve("old-authorities.pem"), authority);
         ShiftedClock clock = new ShiftedClock();
         try (MemberTrio trio = new MemberTrio(directory, 3)) {
             for (int id = 1; id <= 3; id++) {
                 String name = "member-" + id;
                 Path certificate = directory.resolve(name + ".pem");
-                Files.copy(signed(name, "old-authority", "-validity", Integer.toString(100 + id)), certificate);
+                Files.copy(signed(name, "old-authority", "-validity", Integer.toString(200 + id)), certificate);
                 MemberSecurity security = tls(certificate, certificates.resolve(name + ".key"), trusted);
                 EnsembleMember unused = trio.start(
                         secured(trio.config(id), security).toBuilder()
@@ -554,21 +554,21 @@ class TlsMembersTest {
             trio.awaitVoting();
             trio.members().forEach(TlsMembersTest::awaitNoAlert);
 
-            clock.shift(35);
+            clock.shift(135);
             for (EnsembleMember member : trio.members()) {
                 awaitAlert(member, "all members need a new authority: CN=old-authority", " expires on ");
                 assertThat(member.status().alert().orElse("")).doesNotContain("new certificate");
             }
-            clock.shift(72);
+            clock.shift(172);
             for (EnsembleMember member : trio.members()) {
                 awaitAlert(member, " expired on ", "member 1 needs a new certificate: CN=member-1", " expires on ");
                 assertThat(member.status().alert().orElse("")).doesNotContain("member 3 needs");
             }
-            clock.shift(102);
+            clock.shift(202);
             trio.members().forEach(member -> awaitAlert(member, "member 3 needs a new certificate"));
 
             // The others hear of a new certificate although their connections last.
-            clock.shift(72);
+            clock.shift(172);
             Files.copy(
                     signed("member-1", "old-authority", "-validity", "300"),
                     directory.resolve("member-1.pem"),

@@ -5,10 +5,14 @@ import com.google.common.primitives.Doubles;
 import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
 import io.quorate.internal.EscapingLogger;
+import io.quorate.spi.BackendView;
 import io.quorate.spi.BackendView.Member;
 import io.quorate.spi.BackendView.Role;
+import io.quorate.spi.kit.ViewText;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -23,8 +27,9 @@ import org.slf4j.Logger;
  *
  * @param member the part that users see
  * @param zxid the newest transaction of the server, if it serves clients
+ * @param answer the whole text; empty if there is none
  */
-record ServerStatus(Member member, OptionalLong zxid) {
+record ServerStatus(Member member, OptionalLong zxid, String answer) {
 
     private static final Logger log = EscapingLogger.of(ServerStatus.class);
 
@@ -43,7 +48,7 @@ record ServerStatus(Member member, OptionalLong zxid) {
     /** Reads an answer. */
     static ServerStatus parse(String server, String answer) {
         if (answer.contains("not currently serving")) {
-            return unknown(server, Role.LOOKING);
+            return new ServerStatus(Member.of(server, Role.LOOKING), OptionalLong.empty(), answer);
         }
         String mode = field(answer, "Mode");
         if (mode.isEmpty()) {
@@ -62,7 +67,7 @@ record ServerStatus(Member member, OptionalLong zxid) {
                 OptionalLong.empty(),
                 // Only the port of an embedded ensemble reports alerts.
                 Optional.of(field(answer, "Alert")).filter(alert -> !alert.isEmpty()));
-        return new ServerStatus(member, zxid == null ? OptionalLong.empty() : OptionalLong.of(zxid));
+        return new ServerStatus(member, zxid == null ? OptionalLong.empty() : OptionalLong.of(zxid), answer);
     }
 
     /**
@@ -106,13 +111,51 @@ record ServerStatus(Member member, OptionalLong zxid) {
                 member.alert());
     }
 
+    /**
+     * Returns all members of an embedded ensemble in several processes, if a server is one of them. A server that has a
+     * quorum knows best.
+     */
+    static Optional<BackendView> wholeEnsemble(List<ServerStatus> servers) {
+        return servers.stream()
+                .flatMap(server -> ViewText.parse(server.answer).stream())
+                .max(Comparator.comparing(BackendView::available))
+                .map(view -> new BackendView(
+                        view.kind(),
+                        view.available(),
+                        view.members().stream()
+                                .map(each -> withPort(each, servers))
+                                .toList(),
+                        view.cluster(),
+                        view.failuresTolerated()));
+    }
+
+    /** Adds the load of a member's port, if it is one of the servers. */
+    private static Member withPort(Member member, List<ServerStatus> servers) {
+        Member port = servers.stream()
+                .filter(server -> field(server.answer, "Member").equals(member.name()))
+                .map(ServerStatus::member)
+                .findFirst()
+                .orElse(member);
+        return new Member(
+                member.name(),
+                member.role(),
+                member.epoch(),
+                port.latency(),
+                port.connections(),
+                member.sessions(),
+                member.behind(),
+                member.alert(),
+                member.address(),
+                member.voter());
+    }
+
     /** Returns whether the server decides which transactions are committed. */
     boolean leads() {
         return member.role() == Role.LEADER || member.role() == Role.STANDALONE;
     }
 
     private static ServerStatus unknown(String server, Role role) {
-        return new ServerStatus(Member.of(server, role), OptionalLong.empty());
+        return new ServerStatus(Member.of(server, role), OptionalLong.empty(), "");
     }
 
     private static Role role(String mode) {

@@ -86,7 +86,8 @@ public final class ZooKeeperBackend implements Backend {
      * {@inheritDoc}
      *
      * <p>The backend sends each server of the connect string the four-letter word {@code srvr}, which servers allow by
-     * default. The epoch is that of the newest zxid of the server.
+     * default. The epoch is that of the newest zxid of the server. A member of an embedded ensemble in several
+     * processes describes all members.
      */
     @Override
     public CompletableFuture<BackendView> describe() {
@@ -97,7 +98,7 @@ public final class ZooKeeperBackend implements Backend {
             List<Member> members =
                     statuses.stream().map(status -> status.comparedWith(leader)).toList();
             boolean available = members.stream().map(Member::role).anyMatch(SERVING::contains);
-            return new BackendView("zookeeper", available, members);
+            return ServerStatus.wholeEnsemble(statuses).orElse(new BackendView("zookeeper", available, members));
         });
     }
 

@@ -166,13 +166,8 @@ public final class LastGoodFile {
     }
 
     private void refuseIfOthersMayWrite() throws IOException {
-        if (!isPosix(path)) {
-            return;
-        }
-        Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(path);
-        if (permissions.contains(PosixFilePermission.GROUP_WRITE)
-                || permissions.contains(PosixFilePermission.OTHERS_WRITE)) {
-            throw refused("other users may write it (" + PosixFilePermissions.toString(permissions) + ")");
+        if (FileAccess.othersMayWrite(path)) {
+            throw refused("other users may write it (" + FileAccess.mode(path) + ")");
         }
     }
 

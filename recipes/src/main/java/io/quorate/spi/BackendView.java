@@ -13,8 +13,11 @@ import java.util.OptionalLong;
  * @param kind what serves the interface, for people: {@code postgresql}, {@code zookeeper}, {@code embedded}
  * @param available whether a write would probably succeed
  * @param members the members of the ensemble that are known, in a stable order
+ * @param cluster the name of the cluster, if it has one
+ * @param failuresTolerated how many more voters may fail before the quorum is lost, if known; 0 without a quorum
  */
-public record BackendView(String kind, boolean available, List<Member> members) {
+public record BackendView(
+        String kind, boolean available, List<Member> members, Optional<String> cluster, OptionalInt failuresTolerated) {
 
     /** The role of a member in its ensemble. */
     public enum Role {
@@ -43,6 +46,8 @@ public record BackendView(String kind, boolean available, List<Member> members) 
      * @param sessions how many sessions it knows, if known
      * @param behind how many transactions of the leader it has not applied, or not confirmed, if known
      * @param alert the problems that need an operator, if any
+     * @param address where other members reach it, if that is known and is not its name
+     * @param voter whether it counts towards the size of the quorum
      */
     public record Member(
             String name,
@@ -52,11 +57,36 @@ public record BackendView(String kind, boolean available, List<Member> members) 
             OptionalInt connections,
             OptionalInt sessions,
             OptionalLong behind,
-            Optional<String> alert) {
+            Optional<String> alert,
+            Optional<String> address,
+            boolean voter) {
 
         /** Escapes foreign text in the alert. */
         public Member {
             alert = alert.map(Printable::printable);
+        }
+
+        /** Creates a member without a separate address, which is a voter unless its role is that of an observer. */
+        public Member(
+                String name,
+                Role role,
+                OptionalLong epoch,
+                Optional<Duration> latency,
+                OptionalInt connections,
+                OptionalInt sessions,
+                OptionalLong behind,
+                Optional<String> alert) {
+            this(
+                    name,
+                    role,
+                    epoch,
+                    latency,
+                    connections,
+                    sessions,
+                    behind,
+                    alert,
+                    Optional.empty(),
+                    role != Role.OBSERVER);
         }
 
         /** Returns a member of which nothing is known but its role. */
@@ -81,6 +111,11 @@ public record BackendView(String kind, boolean available, List<Member> members) 
     /** Copies the list of members. */
     public BackendView {
         members = List.copyOf(members);
+    }
+
+    /** Creates the view of a backend that knows neither a name nor its quorum. */
+    public BackendView(String kind, boolean available, List<Member> members) {
+        this(kind, available, members, Optional.empty(), OptionalInt.empty());
     }
 
     /** Returns the member that leads, or the one that stands alone. */

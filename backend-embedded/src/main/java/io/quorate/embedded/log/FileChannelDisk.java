@@ -1,5 +1,6 @@
 package io.quorate.embedded.log;
 
+import io.quorate.internal.FileAccess;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,7 +16,6 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Locale;
@@ -78,15 +78,11 @@ public final class FileChannelDisk implements Disk {
         }
         // Check this first. Otherwise the advice below could close a shared directory to its other users.
         DirectoryContent.refuseForeign(directory.toString(), list(directory));
-        if (!isPosix(directory)) {
-            return;
-        }
-        Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(directory, LinkOption.NOFOLLOW_LINKS);
-        if (permissions.contains(PosixFilePermission.OTHERS_WRITE)
-                || permissions.contains(PosixFilePermission.GROUP_WRITE)) {
+        if (FileAccess.othersMayWrite(directory)) {
             throw new UnsafeDataDirException(
                     directory.toString(),
-                    "is writable by other users (" + PosixFilePermissions.toString(permissions) + "); chmod 700 it");
+                    "is writable by other users (" + FileAccess.mode(directory)
+                            + "); chmod 700 it, or choose a new directory below it");
         }
     }
 

@@ -12,7 +12,6 @@ import io.quorate.embedded.zab.Roster;
 import io.quorate.embedded.zab.StorageCompletion;
 import io.quorate.embedded.zab.ZabConfig;
 import io.quorate.embedded.zab.ZabPeer;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -104,17 +103,11 @@ public final class Member {
         return released;
     }
 
-    /**
-     * Returns the problems of the running member that need an operator, in one sentence or more for each cause.
-     *
-     * <p>Each alert is derived from its cause, so that it ends with it. Damaged files are the exception: an operator
-     * should inspect them, so that this alert lasts as long as the member runs.
-     */
-    public List<String> alerts() {
-        List<Optional<String>> causes = lifecycle == Lifecycle.HALTED
-                ? List.of(damage)
-                : List.of(damage, exclusion, lostVote(), disk.alert(), heap.alert(), protocol.receiver.alert());
-        return causes.stream().flatMap(Optional::stream).toList();
+    /** Returns the problems of the member that need an operator. */
+    public Alerts alerts() {
+        return lifecycle == Lifecycle.HALTED
+                ? Alerts.only(damage)
+                : new Alerts(damage, exclusion, lostVote(), disk.alert(), heap.alert(), protocol.receiver.alert());
     }
 
     /** Notes why a leader does not let this member follow. */
@@ -401,7 +394,7 @@ public final class Member {
         LogPoint snapshot = recovered.state().snapshot();
         snapshots.restartFrom(snapshot);
         lifecycle = Lifecycle.RUNNING;
-        alerts().forEach(what -> log.warn("{}", what));
+        alerts().all().forEach(what -> log.warn("{}", what));
         log.info(
                 "member {} starts with a log up to {}",
                 id(),

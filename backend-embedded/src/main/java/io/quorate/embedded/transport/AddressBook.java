@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 public final class AddressBook {
 
     private final Map<Integer, PeerAddress> configured;
+    private final Map<Integer, PeerAddress> invited;
     private final ClusterGeneration generation = new ClusterGeneration();
     private volatile Map<Integer, PeerAddress> all;
     private volatile List<Integer> initial;
@@ -25,6 +26,12 @@ public final class AddressBook {
 
     /** Creates a book with the addresses of the configuration. */
     public AddressBook(Map<Integer, PeerAddress> configured) {
+        this(configured, Map.of());
+    }
+
+    /** Creates a book that also has the addresses of all processes that may ask to become observers. */
+    public AddressBook(Map<Integer, PeerAddress> configured, Map<Integer, PeerAddress> invited) {
+        this.invited = Map.copyOf(invited);
         this.configured = Map.copyOf(configured);
         this.all = this.configured;
         this.initial = List.copyOf(new TreeSet<>(configured.keySet()));
@@ -54,9 +61,14 @@ public final class AddressBook {
         return all.containsKey(member);
     }
 
+    /** Returns whether a process may ask to become an observer. */
+    boolean isInvited(int member) {
+        return invited.containsKey(member);
+    }
+
     /** Returns the address of a member, and after it the configured one if that differs. */
     List<PeerAddress> candidates(int member) {
-        return Stream.of(all.get(member), configured.get(member))
+        return Stream.of(all.get(member), configured.get(member), invited.get(member))
                 .filter(Objects::nonNull)
                 .distinct()
                 .toList();
@@ -67,8 +79,8 @@ public final class AddressBook {
         return latest;
     }
 
-    /** Adds the members of a list, and replaces the addresses that it names. Only the member's thread may call this. */
-    void learn(MemberList list) {
+    /** Adds the members of a list, and replaces the addresses that it names. */
+    synchronized void learn(MemberList list) {
         Map<Integer, PeerAddress> known = new TreeMap<>(all);
         list.members().forEach((id, entry) -> {
             if (!entry.address().isEmpty()) {
@@ -77,6 +89,13 @@ public final class AddressBook {
         });
         all = Map.copyOf(known);
         latest = list;
+    }
+
+    /** Lets an invited process connect, although no list has named it yet. */
+    synchronized void admit(int member) {
+        Map<Integer, PeerAddress> known = new TreeMap<>(all);
+        known.computeIfAbsent(member, invited::get);
+        all = Map.copyOf(known);
     }
 
     /** Returns a hash of the initial members, or 0 if the log has changed them. */

@@ -60,7 +60,32 @@ final class AddressChecks {
             return Optional.empty();
         } catch (IOException e) {
             return Optional.of(prefix + "that member does not confirm it at "
-                    + settings.members().all().get(member) + ": " + e.getMessage());
+                    + settings.members().candidates(member) + ": " + e.getMessage());
+        }
+    }
+
+    // ---- a recovered observer
+
+    /**
+     * Lets a process beyond the voters connect if no voter has data. An operator may have recovered its directory, and
+     * then only its log says that it is a member.
+     */
+    void admitIfOnlySource(int sender) {
+        AddressBook members = settings.members();
+        if (members.isInvited(sender)
+                && settings.bootstrapStatus().get() == BootstrapStatus.UNKNOWN
+                && members.all().keySet().stream()
+                        .filter(id -> id != settings.member() && !members.isInvited(id))
+                        .allMatch(this::isWithoutData)) {
+            members.admit(sender);
+        }
+    }
+
+    private boolean isWithoutData(int member) {
+        try {
+            return network.dialer.probe(member).bootstrapStatus() == BootstrapStatus.UNKNOWN;
+        } catch (IOException e) {
+            return false;
         }
     }
 

@@ -4,12 +4,14 @@ import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -22,6 +24,9 @@ import java.util.stream.Stream;
 final class CertificateExpiry {
 
     static final Duration WARNING = Duration.ofDays(30);
+
+    /** Warns in the last quarter of a short life. cert-manager renews a certificate when a third is left. */
+    private static final int PARTS_OF_LIFE = 4;
 
     private final LongSupplier wallMillis;
     private final Map<Integer, List<X509Certificate>> shown = new ConcurrentSkipListMap<>();
@@ -54,6 +59,11 @@ final class CertificateExpiry {
         return genuine;
     }
 
+    /** Forgets the certificates of members that were removed. */
+    void forget(Predicate<Integer> isRemoved) {
+        shown.keySet().removeIf(isRemoved);
+    }
+
     Optional<String> alert() {
         Stream<String> members = shown.keySet().stream().flatMap(member -> alert(member, WARNING).stream());
         Stream<String> authorities = shown.values().stream()
@@ -69,8 +79,8 @@ final class CertificateExpiry {
     /** Returns the warning about a member's certificate, if it ends within a time. */
     private Optional<String> alert(int member, Duration time) {
         return shown.getOrDefault(member, List.of()).stream()
-                .min(Comparator.comparing(CertificateExpiry::end))
                 .filter(certificate -> endsWithin(certificate, time))
+                .min(Comparator.comparing(CertificateExpiry::end))
                 .map(certificate -> "member " + member + " needs a new certificate: " + sentence(certificate)
                         + ". Replace the files of tls.certificate and tls.key there; a restart is not needed");
     }
@@ -86,7 +96,8 @@ final class CertificateExpiry {
     }
 
     private boolean endsWithin(X509Certificate certificate, Duration time) {
-        return !end(certificate).isAfter(now().plus(time));
+        Duration life = Duration.between(certificate.getNotBefore().toInstant(), end(certificate));
+        return !end(certificate).isAfter(now().plus(Collections.min(List.of(time, life.dividedBy(PARTS_OF_LIFE)))));
     }
 
     private Instant now() {

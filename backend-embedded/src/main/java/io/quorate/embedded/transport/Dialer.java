@@ -143,6 +143,8 @@ final class Dialer {
         if (refusal == Refusal.NOT_READY) {
             // Both have accepted each other.
             reasons.isCleared(member);
+        } else if (refusal == Refusal.UNKNOWN_MEMBER && settings.members().isInvited(settings.member())) {
+            reasons.isAway(member, address + ": it does not know this observer yet");
         } else if (refusal != null || e instanceof FrameException || e instanceof SSLException) {
             String why = reason(e);
             reasons.obstructs(member, why);
@@ -252,7 +254,9 @@ final class Dialer {
 
     /** Lets a member carry out a command, and returns its answer. Blocks until then. */
     String ask(int member, String command, Duration timeout) throws IOException {
-        try (Socket socket = connect(addressOf(member))) {
+        Socket socket = connect(addressOf(member));
+        pending.add(socket, settings.now());
+        try (socket) {
             // The caller may have no open port, whose thread would end the handshake.
             socket.setSoTimeout((int) TcpSettings.HANDSHAKE_LIMIT.toMillis());
             Handshake.Established established =
@@ -263,6 +267,8 @@ final class Dialer {
                     Integer.MAX_VALUE, timeout.plus(TcpSettings.HANDSHAKE_LIMIT).toMillis()));
             byte[] answer = Handshake.expect(established.reader(), Handshake.RESULT);
             return new String(answer, StandardCharsets.UTF_8);
+        } finally {
+            pending.remove(socket);
         }
     }
 

@@ -38,6 +38,14 @@ final class FrameFormat {
     /** The first format in which frames leave out who sends them. */
     static final int SHORT_FRAMES = 2;
 
+    /**
+     * The first format in which members send {@linkplain PeerMessage.Report reports}. It changes nothing in the log.
+     */
+    static final int REPORTS = 5;
+
+    /** The newest format of a connection. The next format of the log must be larger than {@link #REPORTS}. */
+    static final int NEWEST = Math.max(REPORTS, ZabConfig.NEWEST_FORMAT);
+
     static final int PREFIX_BYTES = 8;
 
     /** The position and the length of the fields that say who sends a frame. */
@@ -79,6 +87,7 @@ final class FrameFormat {
         return type == KEEP_ALIVE
                 || type == PeerMessageCodec.NOTIFICATION
                 || type == PeerMessageCodec.PING
-                || type == PeerMessageCodec.PONG;
+                || type == PeerMessageCodec.PONG
+                || type == PeerMessageCodec.REPORT;
     }
 }

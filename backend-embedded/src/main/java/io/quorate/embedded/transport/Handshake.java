@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A member of a recovered cluster adds its {@link ClusterGeneration}, and marks the purpose or the standing. Only
  * members of the same generation may join.
  *
- * <p>All frames have the {@link FrameFormat}, with at most {@link FrameFormat#HANDSHAKE_BYTES}. The caller limits the
- * time.
+ * <p>All frames have the {@link FrameFormat}, with at most {@link FrameFormat#HANDSHAKE_BYTES} until both ends are
+ * authenticated. The caller limits the time.
  */
 final class Handshake {
 
@@ -102,7 +102,7 @@ final class Handshake {
         }
 
         Self(UUID cluster, int id, long incarnation, AddressBook members, Supplier<BootstrapStatus> bootstrapStatus) {
-            this(cluster, id, incarnation, members, bootstrapStatus, ZabConfig.NEWEST_FORMAT);
+            this(cluster, id, incarnation, members, bootstrapStatus, FrameFormat.NEWEST);
         }
     }
 
@@ -113,13 +113,15 @@ final class Handshake {
      * @param peer the other end
      * @param bootstrapStatus the other end's answer to a probe; {@link BootstrapStatus#UNKNOWN} at the acceptor
      * @param reader reads frames of the other end only
+     * @param format the newest one that both ends know
      */
     record Established(
             Purpose purpose,
             LinkIdentity peer,
             BootstrapStatus bootstrapStatus,
             FrameReader reader,
-            FrameWriter writer) {}
+            FrameWriter writer,
+            int format) {}
 
     private record Hello(Purpose purpose, int target, long listHash, int format, long generation) {}
 
@@ -192,7 +194,8 @@ final class Handshake {
             writer.write(PROOF, proof(DIALER, mine, peer, hello, welcome));
             byte[] unused = expect(reader, ACCEPTED);
         }
-        return begin(new Established(purpose, peer, answer.bootstrapStatus(), reader, writer), answer.format());
+        int format = Math.min(answer.format(), self.format());
+        return begin(new Established(purpose, peer, answer.bootstrapStatus(), reader, writer, format));
     }
 
     private byte[] hello(int target, Purpose purpose) {
@@ -294,8 +297,8 @@ final class Handshake {
             check(admission.apply(peer), peer, writer);
         }
         writer.write(ACCEPTED, new byte[0]);
-        return begin(
-                new Established(greeting.purpose(), peer, BootstrapStatus.UNKNOWN, reader, writer), greeting.format());
+        int format = Math.min(greeting.format(), self.format());
+        return begin(new Established(greeting.purpose(), peer, BootstrapStatus.UNKNOWN, reader, writer, format));
     }
 
     private static Hello readHello(byte[] hello) throws FrameException {
@@ -322,12 +325,17 @@ final class Handshake {
             return peer.sender() < 1 || peer.sender() > ZabConfig.MAX_MEMBERS ? Refusal.UNKNOWN_MEMBER : null;
         }
         boolean isTwin = peer.sender() == self.id() && hello.purpose() == Purpose.JOIN;
-        if (isTwin || !self.members().all().containsKey(peer.sender())) {
+        boolean mayAsk = hello.purpose() == Purpose.CHANGE && self.members().isInvited(peer.sender());
+        if (isTwin || !(mayAsk || self.members().knows(peer.sender()))) {
             return Refusal.UNKNOWN_MEMBER;
         } else if (hello.target() != self.id()) {
             return Refusal.WRONG_TARGET;
         } else if (!certified.test(peer.sender())) {
             return Refusal.CERTIFICATE;
+        } else if (!self.members().knows(peer.sender())
+                && hello.generation() > self.generation().current()) {
+            // If it became an observer, its generation would halt all members.
+            return Refusal.FOREIGN_RECOVERY;
         }
         return self.members().agreesWith(hello.listHash()) ? null : Refusal.MEMBER_LIST;
     }
@@ -379,8 +387,8 @@ final class Handshake {
     }
 
     /** Changes to the format that both ends know. */
-    private Established begin(Established connection, int theirFormat) {
-        if (Math.min(theirFormat, self.format()) >= FrameFormat.SHORT_FRAMES) {
+    private static Established begin(Established connection) {
+        if (connection.format() >= FrameFormat.SHORT_FRAMES) {
             connection.reader().omitIdentity();
             connection.writer().omitIdentity();
         }
@@ -424,7 +432,7 @@ final class Handshake {
 
     /** Reads a frame of a type, and returns its body. */
     static byte[] expect(FrameReader reader, int type) throws IOException {
-        Frame frame = reader.read(FrameFormat.HANDSHAKE_BYTES);
+        Frame frame = reader.read(type == RESULT ? FrameFormat.PART_BYTES : FrameFormat.HANDSHAKE_BYTES);
         byte[] body = new byte[frame.body().remaining()];
         frame.body().get(body);
         if (frame.type() == REFUSED && type != HELLO && body.length == 1) {

@@ -2,18 +2,12 @@ package io.quorate.embedded.transport;
 
 import static io.quorate.internal.Printable.printable;
 
+import io.quorate.internal.FileAccess;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Set;
 
-/** Checks that only its owner can read a file with a secret. */
+/** Checks that no {@linkplain FileAccess other user} can read a file with a secret. */
 public final class OwnerOnly {
-
-    private static final Set<PosixFilePermission> OTHERS = PosixFilePermissions.fromString("---rw-rw-");
 
     private OwnerOnly() {}
 
@@ -24,13 +18,10 @@ public final class OwnerOnly {
      *     cannot be read
      */
     public static void check(Path file) throws IOException {
-        if (Files.getFileAttributeView(file, PosixFileAttributeView.class) == null) {
-            return;
-        }
-        Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(file);
-        if (permissions.stream().anyMatch(OTHERS::contains)) {
+        if (FileAccess.othersMayRead(file) || FileAccess.othersMayWrite(file)) {
             throw new IOException(printable(file + " contains a secret, but other users may read or write it ("
-                    + PosixFilePermissions.toString(permissions) + "); run: chmod 600 " + file));
+                    + FileAccess.mode(file)
+                    + "); in Kubernetes give the volume defaultMode 0440, and elsewhere run: chmod 600 " + file));
         }
     }
 }

@@ -2,8 +2,10 @@ package io.quorate.embedded.transport;
 
 import static io.quorate.internal.Printable.printable;
 
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Optional;
@@ -78,6 +80,19 @@ public record PeerAddress(String host, int port) {
      */
     public InetSocketAddress toBind() throws UnknownHostException {
         return new InetSocketAddress(resolve().get(0), port);
+    }
+
+    /** Returns whether the host is a name that does not lead to this machine, or to none. DNS may correct that soon. */
+    public boolean isForeignName() {
+        if (literal().isPresent()) {
+            return false;
+        }
+        try (Socket trial = new Socket()) {
+            trial.bind(new InetSocketAddress(resolve().get(0), 0));
+            return false;
+        } catch (IOException e) {
+            return true;
+        }
     }
 
     /** Returns the address if the host is one, without a lookup. */

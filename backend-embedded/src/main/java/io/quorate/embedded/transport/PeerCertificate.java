@@ -7,6 +7,8 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.security.auth.x500.X500Principal;
 
@@ -20,6 +22,7 @@ import javax.security.auth.x500.X500Principal;
 public record PeerCertificate(String subject, Set<String> names, PublicKey key, boolean forMembers) {
 
     private static final int DNS_NAME = 2;
+    private static final Pattern HOST = Pattern.compile("[A-Za-z0-9-]+(\\.[A-Za-z0-9.-]+)");
 
     /**
      * Reads a certificate.
@@ -47,6 +50,12 @@ public record PeerCertificate(String subject, Set<String> names, PublicKey key, 
 
     /** Returns whether a member with this identity may use the certificate. */
     public boolean fits(String identity) {
-        return forMembers && !identity.isEmpty() && names.contains(identity);
+        return forMembers && !identity.isEmpty() && (names.contains(identity) || hasWildcardFor(identity));
+    }
+
+    /** A wildcard stands for exactly the first label of a host name (RFC 9525, section 6.3). */
+    private boolean hasWildcardFor(String identity) {
+        Matcher host = HOST.matcher(identity);
+        return host.matches() && names.contains("*" + host.group(1));
     }
 }

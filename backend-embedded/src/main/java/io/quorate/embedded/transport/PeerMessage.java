@@ -130,6 +130,15 @@ public sealed interface PeerMessage {
      */
     record KnownMembers(long index, MemberList members) implements PeerMessage {}
 
+    /** To any member over TCP: the sender's status, for monitoring. The transport keeps the last one for itself. */
+    record Report(String text) implements PeerMessage {
+
+        @Override
+        public boolean isUrgent() {
+            return true;
+        }
+    }
+
     /** To the leader: the digest of the sender's state after a record. */
     record StateDigest(long index, long digest) implements ToLeader {}
 

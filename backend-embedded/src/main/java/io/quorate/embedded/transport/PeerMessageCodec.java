@@ -47,12 +47,15 @@ final class PeerMessageCodec {
     static final int CHANGE_MEMBERS = 63;
     static final int CHANGE_REFUSED = 64;
     static final int KNOWN_MEMBERS = 65;
+    static final int REPORT = 66;
 
     /** Far above the limit of sessions in an ensemble. */
     private static final int MAX_SESSIONS = 1 << 20;
 
     /** The longest address, name in a certificate, or reason of a refusal. */
     static final int MAX_TEXT = 4096;
+
+    private static final int MAX_REPORT = 32 << 10;
 
     private static final List<MemberChange.Kind> KINDS =
             List.of(MemberChange.Kind.ADD, MemberChange.Kind.OBSERVE, MemberChange.Kind.REMOVE);
@@ -141,6 +144,9 @@ final class PeerMessageCodec {
             output.number(known.index());
             output.text(known.members().text());
             return KNOWN_MEMBERS;
+        } else if (message instanceof PeerMessage.Report report) {
+            output.text(report.text());
+            return REPORT;
         } else if (message instanceof PeerMessage.StateRoom room) {
             output.number(room.member());
             output.number(room.bytes());
@@ -162,7 +168,7 @@ final class PeerMessageCodec {
     // ---- reading
 
     static boolean isKnown(int type) {
-        return (type >= NOTIFICATION && type <= LAST_PROTOCOL) || (type >= SNAPSHOT_END && type <= KNOWN_MEMBERS);
+        return (type >= NOTIFICATION && type <= LAST_PROTOCOL) || (type >= SNAPSHOT_END && type <= REPORT);
     }
 
     /** Reads a message that takes all remaining bytes of the body. */
@@ -209,6 +215,7 @@ final class PeerMessageCodec {
             case CHANGE_MEMBERS -> new PeerMessage.ChangeMembers(input.number(), readChange(input));
             case CHANGE_REFUSED -> new PeerMessage.ChangeRefused(input.number(), input.text(MAX_TEXT));
             case KNOWN_MEMBERS -> new PeerMessage.KnownMembers(input.positive(), readMembers(input));
+            case REPORT -> new PeerMessage.Report(input.text(MAX_REPORT));
             default -> throw new MalformedDataException("no message has the type " + type);
         };
     }
@@ -274,6 +281,8 @@ final class PeerMessageCodec {
             return ProtocolCodec.WEIGHT + 24L * confirmed.gone().size();
         } else if (message instanceof PeerMessage.AskRound ask) {
             return ProtocolCodec.WEIGHT + 24L * ask.sessions().size();
+        } else if (message instanceof PeerMessage.Report report) {
+            return ProtocolCodec.WEIGHT + report.text().length();
         }
         return ProtocolCodec.WEIGHT;
     }

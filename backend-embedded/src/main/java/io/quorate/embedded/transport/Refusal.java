@@ -8,7 +8,7 @@ enum Refusal {
     PROOF(4, "has another cluster key: configure the same one everywhere"),
     CERTIFICATE(
             5,
-            "has a certificate that is not mapped to that member: check tls.member.ID, and that the member shows this"
+            "has a certificate that is not mapped to that member: check tls.member.ID or tls.identity, and that the member shows this"
                     + " certificate at its address"),
     DUPLICATE(
             6,
@@ -18,7 +18,11 @@ enum Refusal {
     GENERATION(
             9,
             "is on the other side of a recovery of the cluster. An empty member adapts in a moment; one with data from"
-                    + " before the recovery must stay stopped until its directory is deleted");
+                    + " before the recovery must stay stopped until its directory is deleted"),
+    FOREIGN_RECOVERY(
+            10,
+            "has data of a recovery that the voter does not know. If that is from a former cluster, move the"
+                    + " observer's directory away");
 
     final int number;
 

@@ -36,6 +36,9 @@ final class TcpLink {
     /** Whether this end has closed the connection. Then the member ignores its messages. */
     volatile boolean closedHere;
 
+    /** The last report of the other end; empty before the first. */
+    volatile String report = "";
+
     // Confined to the reading thread.
     private boolean promisedHelp;
 
@@ -90,6 +93,10 @@ final class TcpLink {
 
     int member() {
         return established.peer().sender();
+    }
+
+    boolean knowsReports() {
+        return established.format() >= FrameFormat.REPORTS;
     }
 
     long incarnation() {
@@ -175,7 +182,9 @@ final class TcpLink {
         try {
             while (true) {
                 PeerMessage message = reader.read();
-                if (message != null) {
+                if (message instanceof PeerMessage.Report status) {
+                    report = status.text();
+                } else if (message != null) {
                     promiseHelp();
                     receive(message);
                 }

@@ -11,9 +11,9 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -59,7 +59,7 @@ public final class TcpNetwork implements Network, Closeable {
     private final ConnectionRate rate;
     private final AtomicLong refused = new AtomicLong();
     private final AtomicLong lastWarning;
-    private volatile Optional<String> certificates = Optional.empty();
+    private final CertificateChecks certificates;
     private long nextCertificateCheck;
     private long nextNameCheck;
     private long nextAddressCheck;
@@ -95,6 +95,7 @@ public final class TcpNetwork implements Network, Closeable {
         this.nextAddressCheck = settings.now();
         this.notices = new UnknownPeers(settings);
         this.addresses = new AddressChecks(settings, this);
+        this.certificates = new CertificateChecks(settings, this);
         this.lastSweep = settings.now();
         this.lastWarning = new AtomicLong(settings.now() - TimeUnit.DAYS.toNanos(1));
     }
@@ -174,7 +175,7 @@ public final class TcpNetwork implements Network, Closeable {
 
     /** Returns a warning about certificates that expire soon or have expired. */
     public Optional<String> expiringCertificates() {
-        return certificates;
+        return certificates.alert();
     }
 
     /**
@@ -193,6 +194,20 @@ public final class TcpNetwork implements Network, Closeable {
     public long pendingBytes() {
         TcpTransport present = transport;
         return present == null ? 0 : present.pendingBytes();
+    }
+
+    /** Sends this member's status to all connected members that can read it. Only the member's thread calls this. */
+    public void report(String text) {
+        TcpTransport present = transport;
+        if (present != null) {
+            present.report(new PeerMessage.Report(text));
+        }
+    }
+
+    /** Returns the last report of each connected member whose release sends any; an empty text before the first. */
+    public Map<Integer, String> reports() {
+        TcpTransport present = transport;
+        return present == null ? Map.of() : present.reports();
     }
 
     // ---- accepting
@@ -244,7 +259,7 @@ public final class TcpNetwork implements Network, Closeable {
             if (settings.security().key() == null && now - nextCertificateCheck >= 0) {
                 nextCertificateCheck = now
                         + SILENCES_PER_CERTIFICATE_CHECK * settings.silence().toNanos();
-                threads.start("certificates", this::checkCertificates);
+                threads.start("certificates", certificates::check);
             }
         } catch (RuntimeException | Error e) {
             onAcceptFailure(e);
@@ -283,30 +298,6 @@ public final class TcpNetwork implements Network, Closeable {
             member.resolve().forEach(rate::trust);
         } catch (UnknownHostException e) {
             log.debug("member {} does not know the address of {} yet", settings.member(), member, e);
-        }
-    }
-
-    /**
-     * Warns of certificates that expire. While there is a warning, asks the connected members for their current
-     * certificates.
-     */
-    private void checkCertificates() {
-        Optional<String> before = certificates;
-        certificates = settings.security().alert();
-        if (!certificates.equals(before)) {
-            certificates.ifPresentOrElse(
-                    what -> log.warn("member {} warns: {}", settings.member(), what),
-                    () -> log.info("member {}: all certificates are valid for some time again", settings.member()));
-        }
-        for (int member : settings.members().all().keySet()) {
-            if (certificates.isPresent() && isConnected(member)) {
-                try {
-                    Dialer.Answer unused = dialer.probe(member);
-                } catch (IOException e) {
-                    // This member stored an expired certificate when it refused it.
-                    log.debug("member {} could not ask member {}", settings.member(), member, e);
-                }
-            }
         }
     }
 
@@ -385,6 +376,9 @@ public final class TcpNetwork implements Network, Closeable {
         PeerCertificate shown = secured.certificate();
         if (shown == null || shown.forMembers()) {
             notices.add(peer.sender(), secured.describe(peer.sender()));
+            if (transport != null && secured.certified().test(peer.sender())) {
+                addresses.admitIfOnlySource(peer.sender());
+            }
         }
     }
 
@@ -401,27 +395,20 @@ public final class TcpNetwork implements Network, Closeable {
                     .map(why -> why + ". Use the configuration of a member that runs")
                     .orElseGet(() -> settings.commands().perform(command, member, caller));
             byte[] answer = failure.getBytes(StandardCharsets.UTF_8);
-            int length = Math.min(answer.length, FrameFormat.HANDSHAKE_BYTES);
+            int length = Math.min(answer.length, FrameFormat.PART_BYTES);
             established.writer().write(Handshake.RESULT, Arrays.copyOf(answer, length));
         }
-    }
-
-    /**
-     * Lets a member carry out a command, and waits for the answer. Needs no open port.
-     *
-     * @return the reason of a failure, or an empty text
-     * @throws IOException if the member cannot be reached, or one of the two refuses the other, or there is no answer
-     *     in time
-     */
-    public static String ask(TcpSettings settings, int member, String command, Duration timeout) throws IOException {
-        Handshake handshake = new Handshake(
-                settings.self(settings.bootstrapStatus()), settings.security().key(), settings.random());
-        return new Dialer(settings, handshake, new ConnectionFailures(), address -> {}).ask(member, command, timeout);
     }
 
     private void reportRefused(Socket socket, IOException e) {
         if (e instanceof RefusedException refusal) {
             if (refusal.refusal() == Refusal.NOT_READY) {
+                return;
+            }
+            if (refusal.refusal() == Refusal.UNKNOWN_MEMBER
+                    && settings.members().isInvited(refusal.member())) {
+                // A new observer connects while it asks to be added.
+                refused.incrementAndGet();
                 return;
             }
             // Any client can claim to be a member, so ignore the claim while the real member is connected.
@@ -560,6 +547,17 @@ public final class TcpNetwork implements Network, Closeable {
                 answer.accept(Optional.of("the address " + address + " could not be checked: " + e));
             }
         });
+    }
+
+    /**
+     * Lets a task send commands on a thread of this port, unless the last one still runs.
+     *
+     * @throws IllegalStateException if the system has no thread left
+     */
+    public void sendCommands(Consumer<CommandCalls> task) {
+        if (threads.count("commands") == 0) {
+            threads.start("commands", () -> task.accept(new CommandCalls(dialer)));
+        }
     }
 
     /** Asks the other members whether the cluster was recovered, and waits for their answers for a short time. */

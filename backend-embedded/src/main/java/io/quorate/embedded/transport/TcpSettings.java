@@ -38,7 +38,7 @@ public record TcpSettings(
     public interface Commands {
 
         /**
-         * Carries out a command, and returns the reason of a failure or an empty text. May block.
+         * Carries out a command, and returns its answer. May block.
          *
          * @param member the member whose credentials the caller has shown
          * @param caller describes the caller for the log

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -100,6 +101,10 @@ final class TcpTransport implements Transport {
                 gathered.add(link);
             }
         }
+    }
+
+    void report(PeerMessage.Report report) {
+        byId.values().stream().filter(TcpLink::knowsReports).forEach(link -> send(link.id, report));
     }
 
     @Override
@@ -230,6 +235,12 @@ final class TcpTransport implements Transport {
     }
 
     // ---- called by threads that connect
+
+    synchronized Map<Integer, String> reports() {
+        return byMember.values().stream()
+                .filter(TcpLink::knowsReports)
+                .collect(Collectors.toMap(TcpLink::member, link -> link.report));
+    }
 
     synchronized boolean isConnected(int member) {
         return byMember.containsKey(member);

@@ -3,6 +3,7 @@ package io.quorate.embedded.transport;
 import static io.quorate.internal.Printable.printable;
 
 import io.quorate.internal.EscapingLogger;
+import io.quorate.internal.PemKeys;
 import io.quorate.internal.PlainText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -11,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.PublicKey;
@@ -24,16 +24,13 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
-import java.security.spec.PKCS8EncodedKeySpec;
+import java.security.spec.InvalidKeySpecException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
@@ -46,7 +43,7 @@ import org.slf4j.Logger;
  * The PEM files for a member's certificates.
  *
  * @param certificate the member's certificate, followed by the intermediate ones
- * @param privateKey its private key in PKCS#8
+ * @param privateKey its private key in PKCS#8, PKCS#1 or SEC 1
  * @param trusted the certificates of the authorities
  */
 public record TlsFiles(Path certificate, Path privateKey, Path trusted) {
@@ -62,21 +59,19 @@ public record TlsFiles(Path certificate, Path privateKey, Path trusted) {
     private static final String SERVER = "1.3.6.1.5.5.7.3.1";
     private static final String CLIENT = "1.3.6.1.5.5.7.3.2";
 
-    private static final Pattern KEY =
-            Pattern.compile("-----BEGIN PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END PRIVATE KEY-----");
-    private static final List<String> ALGORITHMS = List.of("EC", "RSA", "EdDSA");
     private static final Map<String, String> SIGNATURES = Map.of(
             "EC", "SHA256withECDSA", "RSA", "SHA256withRSA", "EdDSA", "EdDSA", "Ed25519", "EdDSA", "Ed448", "EdDSA");
 
     record Loaded(SSLContext context, List<X509Certificate> own, List<X509Certificate> authorities) {}
 
-    /** Returns the times and sizes of the files, which change with their content. */
+    /** Returns the times, the sizes and the targets of the files, which change with their content. */
     List<Object> stamp() throws IOException {
         List<Object> stamp = new ArrayList<>();
         for (Path file : List.of(certificate, privateKey, trusted)) {
             try {
                 stamp.add(Files.getLastModifiedTime(file));
                 stamp.add(Files.size(file));
+                stamp.add(file.toRealPath());
             } catch (NoSuchFileException e) {
                 throw invalid(file + " does not exist", e);
             }
@@ -95,7 +90,7 @@ public record TlsFiles(Path certificate, Path privateKey, Path trusted) {
         char[] password = new char[0];
         try {
             List<X509Certificate> own = certificates(certificate);
-            PrivateKey key = key();
+            PrivateKey key = key(own.get(0).getPublicKey());
             if (!isPair(key, own.get(0).getPublicKey(), random)) {
                 // While an operator replaces both files, one may still be the old one.
                 throw invalid(
@@ -198,6 +193,9 @@ public record TlsFiles(Path certificate, Path privateKey, Path trusted) {
     }
 
     private static byte[] bytes(Path file) throws IOException {
+        if (!Files.isReadable(file)) {
+            throw invalid(file + " is not readable for this user; in Kubernetes, set fsGroup", null);
+        }
         if (Files.size(file) > MAX_BYTES) {
             throw invalid(file + " exceeds " + MAX_BYTES + " bytes, which is too long for certificates", null);
         }
@@ -221,34 +219,12 @@ public record TlsFiles(Path certificate, Path privateKey, Path trusted) {
         }
     }
 
-    private PrivateKey key() throws IOException {
+    private PrivateKey key(PublicKey certified) throws IOException {
         OwnerOnly.check(privateKey);
-        Matcher pem = KEY.matcher(new String(bytes(privateKey), StandardCharsets.ISO_8859_1));
-        if (!pem.find()) {
-            throw invalid(
-                    privateKey + " contains no unencrypted private key in PKCS#8 PEM; convert it with:"
-                            + " openssl pkcs8 -topk8 -nocrypt -in " + privateKey
-                            + " -out NEW.key, and chmod 600 NEW.key",
-                    null);
-        }
-        PKCS8EncodedKeySpec spec;
         try {
-            spec = new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(pem.group(1)));
-        } catch (IllegalArgumentException e) {
-            // The message of the cause might contain a part of the key.
-            throw invalid(
-                    privateKey
-                            + " is not valid PEM: the text between BEGIN and END is not Base64, and may have been cut."
-                            + " Copy the file again",
-                    null);
+            return PemKeys.parse(new String(bytes(privateKey), StandardCharsets.ISO_8859_1), certified);
+        } catch (InvalidKeySpecException e) {
+            throw invalid(privateKey + " " + e.getMessage(), e);
         }
-        for (String algorithm : ALGORITHMS) {
-            try {
-                return KeyFactory.getInstance(algorithm).generatePrivate(spec);
-            } catch (GeneralSecurityException e) {
-                // The key belongs to another algorithm.
-            }
-        }
-        throw invalid(privateKey + " contains no complete private key of " + ALGORITHMS, null);
     }
 }

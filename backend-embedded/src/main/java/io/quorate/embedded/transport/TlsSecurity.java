@@ -30,7 +30,7 @@ import org.slf4j.Logger;
  * member whose principal it names. Java decides whether to trust a certificate. This class only maps it to a member.
  *
  * <p>It checks the files before each connection, and reads them again if they have changed. Open connections remain. If
- * the new files are invalid, it logs an error and keeps the last valid certificates.
+ * the new files are invalid, it raises an alert and keeps the last valid certificates.
  */
 public final class TlsSecurity implements PeerSecurity {
 
@@ -46,6 +46,7 @@ public final class TlsSecurity implements PeerSecurity {
     private volatile @Nullable PublicKey ownKey;
     private @Nullable SSLContext context;
     private List<Object> stamp = List.of();
+    private Optional<String> invalid = Optional.empty();
 
     /**
      * Creates the security, and does not read the files yet.
@@ -76,7 +77,7 @@ public final class TlsSecurity implements PeerSecurity {
         TlsFiles.Loaded loaded = files.load(random, Instant.ofEpochMilli(wallMillis.getAsLong()), this::whyRefused);
         PeerCertificate own = PeerCertificate.of(loaded.own().get(0));
         Set<String> names = own.names();
-        if (!names.contains(principals.get(self))) {
+        if (!own.fits(identity(self))) {
             throw new IOException(printable(files.certificate() + " belongs to " + new TreeSet<>(names)
                     + ", and not to member " + self + ", which is " + principals.get(self)
                     + "; configure the file of this member, or correct its certificate"));
@@ -98,10 +99,12 @@ public final class TlsSecurity implements PeerSecurity {
     private List<Integer> show(List<X509Certificate> chain) {
         try {
             PeerCertificate shown = PeerCertificate.of(chain.get(0));
-            return principals.keySet().stream()
-                    .filter(member -> member != self && shown.fits(identity(member)))
-                    .filter(member -> expiry.show(member, chain))
+            List<Integer> fitting = principals.keySet().stream()
+                    .filter(member -> shown.fits(identity(member)))
                     .toList();
+            // A certificate for several members does not say which one has shown it. Each of them warns of its own.
+            boolean isOfOneOther = fitting.size() == 1 && !fitting.contains(self);
+            return isOfOneOther && expiry.show(fitting.get(0), chain) ? fitting : List.of();
         } catch (IOException e) {
             return List.of();
         }
@@ -116,12 +119,14 @@ public final class TlsSecurity implements PeerSecurity {
             }
         });
         principals = Map.copyOf(known);
+        expiry.forget(member -> member != self && !members.members().containsKey(member));
     }
 
     @Override
-    public Optional<String> alert() {
-        SSLContext unused = context();
-        return expiry.alert();
+    public synchronized Optional<String> alert() {
+        // A new certificate may have been refused because it was not valid yet.
+        reload(invalid.isPresent());
+        return Stream.concat(invalid.stream(), expiry.alert().stream()).reduce((one, other) -> one + "; " + other);
     }
 
     @Override
@@ -135,18 +140,27 @@ public final class TlsSecurity implements PeerSecurity {
     }
 
     private synchronized SSLContext context() {
+        reload(false);
+        return Objects.requireNonNull(context, "the certificates have not been read");
+    }
+
+    private void reload(boolean evenIfUnchanged) {
         try {
             List<Object> now = files.stamp();
-            if (!now.equals(stamp)) {
-                // Set this even if the files are invalid, so that they are read again only after another change.
+            if (evenIfUnchanged || !now.equals(stamp)) {
+                // Set this even if the files are invalid, so that they are not read again for each connection.
                 stamp = now;
                 context = load();
+                invalid = Optional.empty();
                 log.info("reloaded certificates from {}", files.certificate());
             }
         } catch (IOException e) {
-            log.error("the new certificates are invalid, so the old ones stay in use: {}", e.getMessage());
+            String why = "the new certificates are invalid, so the old ones stay in use: " + e.getMessage();
+            if (!invalid.equals(Optional.of(why))) {
+                log.error("{}", why);
+            }
+            invalid = Optional.of(why);
         }
-        return Objects.requireNonNull(context, "the certificates have not been read");
     }
 
     @Override

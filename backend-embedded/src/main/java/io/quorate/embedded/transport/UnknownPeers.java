@@ -64,6 +64,6 @@ final class UnknownPeers {
     private static String explain(Notice notice) {
         return notice.sender() + " has data of a cluster with this name, but has other members than this one. If it was"
                 + " removed, stop it. If it is a member, name all present members in this member's configuration. If both"
-                + " serve, there are TWO CLUSTERS: stop the newer one, and delete its directories";
+                + " serve, there are TWO CLUSTERS: stop the wrong one, and move its directories away";
     }
 }

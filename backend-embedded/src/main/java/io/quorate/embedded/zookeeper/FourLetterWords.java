@@ -6,6 +6,8 @@ import io.quorate.embedded.member.Member;
 import io.quorate.embedded.tree.SessionView;
 import io.quorate.embedded.zab.RoleName;
 import io.quorate.internal.Printable;
+import io.quorate.spi.BackendView;
+import io.quorate.spi.kit.ViewText;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -36,7 +38,7 @@ record FourLetterWords(MemberClients clients, ClientConnection caller) {
         String answer = switch (word) {
             case "ruok" -> "imok";
             case "isro" -> clients.member().isPresent() ? "rw" : "null";
-            case "srvr" -> ifServing(member -> status(member, ""));
+            case "srvr" -> ifServing(member -> status(member, "")) + quorum();
             case "stat" -> ifServing(member -> status(member, "Clients:\n" + connections(true) + "\n"));
             case "cons" -> ifServing(member -> connections(false) + "\n");
             case "conf" -> ifServing(member -> configuration());
@@ -54,6 +56,14 @@ record FourLetterWords(MemberClients clients, ClientConnection caller) {
             default -> word + " is not executed because it is not in the whitelist.\n";
         };
         return answer.getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Describes the members in other processes, whose ports the caller may not reach. */
+    private String quorum() {
+        BackendView view = clients.ensemble().describe();
+        return view.cluster().isPresent() && isTrusted()
+                ? "Member: member-" + clients.id() + "\n" + String.join("\n", ViewText.format(view)) + "\n"
+                : "";
     }
 
     private String ifServing(Function<Member, String> answer) {
@@ -219,9 +229,11 @@ record FourLetterWords(MemberClients clients, ClientConnection caller) {
                 + "\nNode count: " + nodeCount(member)
                 + "\nEpoch: " + member.epoch()
                 + "\n"
-                + (member.alerts().isEmpty()
+                + (member.alerts().all().isEmpty()
                         ? ""
-                        : "Alert: " + Printable.printable(String.join("; ", member.alerts())) + "\n");
+                        : "Alert: "
+                                + Printable.printable(
+                                        String.join("; ", member.alerts().all())) + "\n");
     }
 
     private static long nodeCount(Member member) {

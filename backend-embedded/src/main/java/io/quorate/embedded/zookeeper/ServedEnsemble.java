@@ -3,6 +3,7 @@ package io.quorate.embedded.zookeeper;
 import io.quorate.embedded.member.HeapBudget;
 import io.quorate.embedded.member.Member;
 import io.quorate.embedded.transport.Driving;
+import io.quorate.spi.BackendView;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -29,6 +30,9 @@ public interface ServedEnsemble {
 
     /** Returns the present time on the clock of {@link #roundNanos}. Any thread may call this. */
     long nanos();
+
+    /** Returns the recent state of all members, also of those in other processes. */
+    BackendView describe();
 
     /** Returns the division of the heap of this process. */
     HeapBudget heap();

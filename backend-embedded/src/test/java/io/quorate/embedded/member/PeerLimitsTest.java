@@ -81,7 +81,7 @@ final class PeerLimitsTest {
         ensemble.start(1);
         ensemble.ticks(3 * SnapshotReceiver.PAUSE_TICKS);
         assertThat(ensemble.member(1).isServing()).isFalse();
-        assertThat(ensemble.member(1).alerts()).singleElement().asString().contains("larger heap");
+        assertThat(ensemble.member(1).alerts().all()).singleElement().asString().contains("larger heap");
 
         if (getsMoreHeap) {
             ensemble.node(1).heapBytes = 1L << 30;
@@ -90,8 +90,8 @@ final class PeerLimitsTest {
             ensemble.deleteAll(2, ENTRIES);
         }
 
-        ensemble.until(() ->
-                ensemble.member(1).isServing() && ensemble.member(1).alerts().isEmpty());
+        ensemble.until(() -> ensemble.member(1).isServing()
+                && ensemble.member(1).alerts().all().isEmpty());
     }
 
     @ParameterizedTest

@@ -79,7 +79,7 @@ final class SmallVolumeTest {
         ensemble.ticks(30);
 
         assertThat(ensemble.takesWrites(1)).isTrue();
-        assertThat(ensemble.member(1).alerts()).isEmpty();
+        assertThat(ensemble.member(1).alerts().all()).isEmpty();
         assertThat(fill(ensemble)).as("entries that fit again").isGreaterThan(entries / 2);
     }
 
@@ -145,7 +145,10 @@ final class SmallVolumeTest {
         ensemble.deleteAll(low, 5);
 
         assertThat(ensemble.member(low).leader()).isNotEqualTo(low);
-        assertThat(ensemble.member(low).alerts()).singleElement().asString().contains("little disk space");
+        assertThat(ensemble.member(low).alerts().all())
+                .singleElement()
+                .asString()
+                .contains("little disk space");
     }
 
     @Test
@@ -166,7 +169,7 @@ final class SmallVolumeTest {
         SteppedEnsemble ensemble = onVolumes(3, 1_000);
         ensemble.leaveFree(1, 38 * UNIT);
         ensemble.writeAll(2, 100, UNIT);
-        assertThat(ensemble.member(1).alerts()).singleElement().asString().contains("stands aside");
+        assertThat(ensemble.member(1).alerts().all()).singleElement().asString().contains("stands aside");
 
         ensemble.deleteAll(2, 100);
         for (int i = 0; i < 20; i++) {
@@ -187,7 +190,7 @@ final class SmallVolumeTest {
         ensemble.submit(
                 1, Commit.builder().create(SteppedEnsemble.key(0), value).build());
         ensemble.ticks(30);
-        assertThat(ensemble.member(1).alerts()).singleElement().asString().contains("the disk is full");
+        assertThat(ensemble.member(1).alerts().all()).singleElement().asString().contains("the disk is full");
 
         ensemble.leaveFree(1, 10 * UNIT);
 
@@ -200,7 +203,7 @@ final class SmallVolumeTest {
         SteppedEnsemble ensemble = onVolumes(3, 1_000);
         ensemble.leaveFree(1, 0);
         ensemble.writeAll(2, 10, UNIT);
-        assertThat(ensemble.member(1).alerts()).singleElement().asString().contains("the disk is full");
+        assertThat(ensemble.member(1).alerts().all()).singleElement().asString().contains("the disk is full");
 
         ensemble.stop(1);
         ensemble.node(1).disk = new SimulatedDisk();

@@ -191,7 +191,7 @@ final class SteppedEnsemble {
         for (; !condition.getAsBoolean(); ticks++) {
             assertThat(ticks)
                     .as(() -> members.values().stream()
-                            .map(member -> member + " " + member.alerts() + " "
+                            .map(member -> member + " " + member.alerts().all() + " "
                                     + node(member.id()).disk.list())
                             .toList()
                             .toString())

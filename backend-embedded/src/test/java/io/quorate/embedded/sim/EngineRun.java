@@ -336,7 +336,7 @@ final class EngineRun {
                     && leader != null
                     && node.hasPeer()
                     && faults.partitions().areLinked(node.position(), leader.position())) {
-                node.member().alerts().stream()
+                node.member().alerts().all().stream()
                         .filter(alert -> LASTING_ALERTS.stream().noneMatch(alert::contains))
                         .forEach(alerts::add);
             }

@@ -182,7 +182,7 @@ class MessageStreamTest {
 
     @Test
     void unknownTypesAreRefused() throws IOException {
-        for (int type : new int[] {0, 4, 15, 35, 47, 66, Handshake.HELLO, 255}) {
+        for (int type : new int[] {0, 4, 15, 35, 47, 67, Handshake.HELLO, 255}) {
             wire.reset();
             frames.write(type, new byte[3]);
             assertRefused(FrameException.Reason.UNKNOWN_TYPE);

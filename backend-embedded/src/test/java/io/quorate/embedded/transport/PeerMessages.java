@@ -191,6 +191,7 @@ final class PeerMessages {
                 new PeerMessage.StandAside(),
                 new PeerMessage.StorageFull(),
                 new PeerMessage.ChangeRefused(7, "too few"),
+                new PeerMessage.Report("status"),
                 new PeerMessage.KnownMembers(9, MemberList.of(List.of(1, 63))),
                 new PeerMessage.StateRoom(3, 1 << 24),
                 new PeerMessage.Diverged(4096, Long.MIN_VALUE, true));

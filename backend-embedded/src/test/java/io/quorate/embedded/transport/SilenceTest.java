@@ -127,7 +127,7 @@ class SilenceTest {
     void commandToASilentMemberTimesOut() throws IOException {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             TcpSettings settings = TcpNode.settings(2, 1, membersWith(silent), SHORT);
-            assertThatThrownBy(() -> TcpNetwork.ask(settings, 1, "command", SHORT))
+            assertThatThrownBy(() -> new CommandCalls(settings).ask(1, "command", SHORT))
                     .isInstanceOf(SocketTimeoutException.class);
         }
     }

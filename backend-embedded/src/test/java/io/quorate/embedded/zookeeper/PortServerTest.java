@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.embedded.member.HeapBudget;
 import io.quorate.embedded.member.Member;
 import io.quorate.embedded.transport.Driving;
+import io.quorate.spi.BackendView;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -31,6 +32,11 @@ final class PortServerTest {
 
     /** An ensemble without a member, whose loop is the thread that submits a task. */
     static final class NoMembers implements ServedEnsemble {
+
+        @Override
+        public BackendView describe() {
+            return new BackendView("test", false, List.of());
+        }
 
         private final BlockingQueue<Runnable> timers = new LinkedBlockingQueue<>();
         private volatile long nanos;

@@ -1,5 +1,6 @@
 package io.quorate.cli;
 
+import io.quorate.BackendUnavailableException;
 import io.quorate.Quorate;
 import io.quorate.inspector.Inspector;
 import io.quorate.inspector.InspectorOptions;
@@ -32,7 +33,7 @@ final class InspectCommand implements Callable<Integer> {
         InspectorOptions options =
                 InspectorOptions.builder().port(port).actions(actions).build();
         try (Signals signals = new Signals();
-                Quorate quorate = parent.open();
+                Quorate quorate = open();
                 Inspector inspector = Inspector.start(quorate, options)) {
             parent.output()
                     .line(
@@ -41,5 +42,16 @@ final class InspectCommand implements Callable<Integer> {
             signals.await();
         }
         return 0;
+    }
+
+    /** Continues without a session if the backend does not serve, because the page of the members shows the cause. */
+    private Quorate open() throws InterruptedException {
+        try {
+            return parent.open();
+        } catch (BackendUnavailableException e) {
+            parent.messages().println("quorate: " + Output.escaped(String.valueOf(e.getMessage())));
+            parent.messages().println("quorate: the page shows only the members until a session opens");
+            return parent.openLazily();
+        }
     }
 }

@@ -1,12 +1,11 @@
 package io.quorate.cli;
 
-import io.quorate.embedded.MemberOptions;
 import io.quorate.embedded.RemoteMember;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
@@ -42,13 +41,8 @@ final class MemberCommand implements Callable<Integer> {
             description = "The address of a new member, or the new one of a present member.")
     private String address = "";
 
-    @Option(
-            names = "--config",
-            required = true,
-            paramLabel = "FILE",
-            description = "The properties of a member of this ensemble.")
-    @SuppressWarnings("NullAway.Init")
-    private Path config;
+    @Mixin
+    private MemberConfig config = new MemberConfig();
 
     @Option(
             names = "--wait",
@@ -59,7 +53,7 @@ final class MemberCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        RemoteMember ensemble = RemoteMember.of(MemberOptions.load(config));
+        RemoteMember ensemble = RemoteMember.of(config.load(parent.environment()));
         try {
             switch (action) {
                 case "add" -> ensemble.addMember(id, address, wait);

@@ -1,16 +1,18 @@
 package io.quorate.cli;
 
 import io.quorate.Quorate;
+import io.quorate.embedded.RemoteMember;
 import io.quorate.spi.BackendView;
+import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.ParentCommand;
 
 /** Shows the servers or members of the backend. */
@@ -18,27 +20,42 @@ import picocli.CommandLine.ParentCommand;
         name = "members",
         description =
                 "Shows the servers of the backend, which one leads, and how many transactions the others are behind it. The exit status is 1 if no write"
-                        + " would succeed.")
+                        + " would succeed. Without a URI it uses the settings of a member.")
 final class MembersCommand implements Callable<Integer> {
 
     @ParentCommand
     @SuppressWarnings("NullAway.Init")
     private QuorateCommand parent;
 
+    @Mixin
+    private MemberConfig config = new MemberConfig();
+
     @Override
-    public Integer call() throws InterruptedException {
-        try (Quorate quorate = parent.open()) {
-            BackendView view = quorate.admin().describe().join();
-            List<Map<String, Object>> rows =
-                    view.members().stream().map(MembersCommand::row).toList();
-            parent.output().rows(rows);
-            return view.available() ? 0 : 1;
+    public Integer call() throws IOException {
+        BackendView view = describe();
+        Map<String, Object> item = new LinkedHashMap<>();
+        view.cluster().ifPresent(name -> item.put("cluster", name));
+        item.put("available", view.available());
+        view.failuresTolerated().ifPresent(count -> item.put("failuresTolerated", count));
+        item.put("members", view.members().stream().map(MembersCommand::row).toList());
+        parent.output().item(item);
+        return view.available() ? 0 : 1;
+    }
+
+    /** Opens no session, because the answer matters most while there is no quorum. */
+    private BackendView describe() throws IOException {
+        if (config.hasFile() || (!parent.hasUri() && config.isGiven(parent.environment()))) {
+            return RemoteMember.of(config.load(parent.environment())).describe();
+        }
+        try (Quorate quorate = parent.openLazily()) {
+            return quorate.admin().describe().join();
         }
     }
 
     private static Map<String, Object> row(BackendView.Member member) {
         Map<String, Object> row = new LinkedHashMap<>();
         row.put("member", member.name());
+        row.put("address", member.address().orElse(""));
         row.put("role", member.role().name().toLowerCase(Locale.ROOT));
         row.put("behind", member.behind().isPresent() ? member.behind().getAsLong() : "?");
         row.put("latency", member.latency().map(MembersCommand::millis).orElse("?"));

@@ -1,6 +1,8 @@
 package io.quorate.cli;
 
 import io.quorate.Quorate;
+import io.quorate.backup.BackupOptions;
+import io.quorate.backup.RestoreResult;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.ArgGroup;
@@ -40,6 +42,9 @@ final class MoveCommand implements Callable<Integer> {
     @Mixin
     private TargetOptions target = new TargetOptions();
 
+    @Mixin
+    private Credentials.OfTarget credentials = new Credentials.OfTarget();
+
     @ArgGroup(multiplicity = "1")
     private Action action = new Action();
 
@@ -50,10 +55,19 @@ final class MoveCommand implements Callable<Integer> {
                 boolean cancelled = quorate.admin().cancelMove();
                 parent.output().line(cancelled ? "the move is cancelled" : "no move is in progress", cancelled);
             } else {
-                TargetOptions.print(
-                        quorate.admin().move(action.to, target.with(dialog).build()), dialog, parent.output());
+                TargetOptions.print(move(quorate), dialog, parent.output());
             }
         }
         return 0;
+    }
+
+    private RestoreResult move(Quorate quorate) throws IOException, InterruptedException {
+        BackupOptions options = target.with(dialog).build();
+        Credentials given = credentials.with(parent.environment());
+        if (given.isEmpty()) {
+            return quorate.admin().move(action.to, options);
+        }
+        String location = action.to.replaceFirst("\\?.*", "");
+        return quorate.admin().move(parent.backend(action.to, given), location, options);
     }
 }

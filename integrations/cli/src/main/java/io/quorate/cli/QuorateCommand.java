@@ -1,9 +1,11 @@
 package io.quorate.cli;
 
+import io.quorate.BackendUnavailableException;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.QuorateException;
 import io.quorate.breaker.CircuitBreaker.ManualOverride.Mode;
+import io.quorate.spi.Backend;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -14,11 +16,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -73,6 +77,9 @@ public final class QuorateCommand implements Runnable {
     /** The subcommands that run until they are stopped, and log warnings in the meantime. */
     private static final Set<String> SERVERS = Set.of("inspect", "serve");
 
+    /** The subcommands that connect to no backend. */
+    private static final Set<String> LOCAL = Set.of("serve", "recover", "log");
+
     /** Opens clients, so that tests can use a quorum in their own process. */
     @FunctionalInterface
     interface Opener {
@@ -80,6 +87,11 @@ public final class QuorateCommand implements Runnable {
     }
 
     private final Opener opener;
+    private final Map<String, String> environment;
+    private final SecuredBackends secured = new SecuredBackends();
+
+    @Mixin
+    private Credentials.OfSource credentials = new Credentials.OfSource();
 
     @Spec
     @SuppressWarnings("NullAway.Init")
@@ -121,7 +133,8 @@ public final class QuorateCommand implements Runnable {
     @Option(names = "--json", scope = ScopeType.INHERIT, description = "Prints JSON instead of tables.")
     private boolean json;
 
-    QuorateCommand(Opener opener) {
+    QuorateCommand(Opener opener, Map<String, String> environment) {
+        this.environment = environment;
         this.opener = opener;
     }
 
@@ -135,9 +148,21 @@ public final class QuorateCommand implements Runnable {
         line.setExecutionStrategy(parsed -> {
             refuseUndecodable(parsed);
             configureLog(parsed);
-            return new RunLast().execute(parsed);
+            return line.<QuorateCommand>getCommand().execute(parsed);
         });
         System.exit(line.execute(args));
+    }
+
+    private int execute(ParseResult parsed) {
+        String name = parsed.hasSubcommand() ? parsed.subcommand().commandSpec().name() : "";
+        // The user of serve must not believe that these options protect its port.
+        if (LOCAL.contains(name) && !credentials.with(Map.of()).isEmpty()) {
+            throw new ParameterException(
+                    spec.commandLine(), "--tls-* and --digest-file are for clients, and have no effect on " + name);
+        }
+        try (secured) {
+            return new RunLast().execute(parsed);
+        }
     }
 
     /** Java replaces bytes that are no text in the locale, so that a command or a value would change in silence. */
@@ -165,7 +190,13 @@ public final class QuorateCommand implements Runnable {
     }
 
     static CommandLine commandLine(Opener opener) {
-        CommandLine line = new CommandLine(new QuorateCommand(opener));
+        return commandLine(opener, System.getenv());
+    }
+
+    static CommandLine commandLine(Opener opener, Map<String, String> environment) {
+        QuorateCommand command = new QuorateCommand(opener, environment);
+        CommandLine line = new CommandLine(command);
+        line.setExecutionStrategy(command::execute);
         // By default, picocli replaces an argument such as @body.json by the words in that file.
         line.setExpandAtFiles(false);
         line.registerConverter(Duration.class, Times::parse);
@@ -185,6 +216,13 @@ public final class QuorateCommand implements Runnable {
                     || cause instanceof UncheckedIOException;
             failed.getErr()
                     .println("quorate: " + Output.escaped(String.valueOf(isExpected ? cause.getMessage() : cause)));
+            if (cause instanceof BackendUnavailableException
+                    && command.secured.usedTls()
+                    && String.valueOf(cause.getMessage()).contains("no session within")) {
+                failed.getErr()
+                        .println("quorate: a failed TLS handshake looks the same; check that each side trusts the"
+                                + " other's certificate, and that the host in the URI is in the server's one");
+            }
             return FAILED;
         });
         return line;
@@ -211,12 +249,27 @@ public final class QuorateCommand implements Runnable {
 
     /** Opens a client. The caller closes it. */
     Quorate open() throws InterruptedException {
-        return opener.open(builder(), uri());
+        Credentials given = credentials.with(environment);
+        return given.isEmpty() ? opener.open(builder(), uri()) : builder().open(backend(uri(), given));
     }
 
     /** Returns a client without a session, because a namespace refuses sessions during a restore or a move. */
     Quorate openLazily() {
-        return builder().openLazily(uri());
+        Credentials given = credentials.with(environment);
+        return given.isEmpty() ? builder().openLazily(uri()) : builder().openLazily(backend(uri(), given));
+    }
+
+    /** Creates a backend with credentials. It is closed when the command ends. */
+    Backend backend(String backendUri, Credentials given) {
+        return secured.create(backendUri, given);
+    }
+
+    Map<String, String> environment() {
+        return environment;
+    }
+
+    boolean hasUri() {
+        return uri != null && !uri.isEmpty();
     }
 
     private String uri() {

@@ -2,25 +2,32 @@ package io.quorate.cli;
 
 import io.quorate.Quorate;
 import io.quorate.embedded.EmbeddedEnsemble;
+import io.quorate.embedded.EnsembleMember;
+import io.quorate.embedded.MemberOptions;
+import io.quorate.embedded.MemberStatus;
 import io.quorate.embedded.ZooKeeperPort;
 import io.quorate.inspector.Inspector;
 import io.quorate.inspector.InspectorOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
-/** Runs a small server for the processes of this machine. */
+/** Runs a small server for the processes of this machine, or one member of several. */
 @Command(
         name = "serve",
         description =
-                "Runs a durable server for the processes of this machine, with the inspector, until it is stopped.",
+                "Runs a durable server for ZooKeeper clients and for Quorate, with the inspector, until it is stopped.",
         footer = {
             "",
-            "It listens on loopback only and has one member: while it is stopped, no client can acquire a lock.",
+            "With a directory, it listens on loopback only and has one member.",
+            "With the settings of a member, three of its processes are a server that survives a failure.",
             "Example: quorate serve /var/lib/quorate"
         })
 final class ServeCommand implements Callable<Integer> {
@@ -29,15 +36,20 @@ final class ServeCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init")
     private QuorateCommand parent;
 
-    @Parameters(paramLabel = "DIRECTORY", description = "The directory for the data, which is made if it is missing.")
-    @SuppressWarnings("NullAway.Init")
-    private Path directory;
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "DIRECTORY",
+            description = "The directory for the data, which is made if it is missing.")
+    private @Nullable Path directory;
+
+    @Mixin
+    private MemberConfig config = new MemberConfig();
 
     @Option(
             names = "--port",
             paramLabel = "PORT",
             defaultValue = "2181",
-            description = "The port for clients. The default is ${DEFAULT-VALUE}.")
+            description = "The port for clients, unless the settings have one. The default is ${DEFAULT-VALUE}.")
     private int port;
 
     @Option(
@@ -52,19 +64,55 @@ final class ServeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        InspectorOptions options =
-                InspectorOptions.builder().port(inspectorPort).actions(actions).build();
-        try (Signals signals = new Signals();
-                EmbeddedEnsemble ensemble =
-                        EmbeddedEnsemble.durable(directory, 1).start();
+        if ((directory == null) != config.isGiven(parent.environment())) {
+            throw new IllegalArgumentException(
+                    "give either a directory, or the settings of a member with --config or in QUORATE_MEMBER_*");
+        }
+        try (Signals signals = new Signals()) {
+            return directory == null ? serveAsMember() : serveAlone(directory, signals);
+        }
+    }
+
+    private int serveAlone(Path data, Signals signals) throws IOException, InterruptedException {
+        try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.durable(data, 1).start();
                 ZooKeeperPort clients = ensemble.openZooKeeperPort(port);
                 Quorate quorate = Quorate.open(ensemble.backend());
-                Inspector inspector = Inspector.start(quorate, options)) {
-            parent.output().line("clients: zookeeper://" + clients.connectString(), clients.connectString());
-            parent.messages().println("inspector: " + inspector.operatorUri());
-            parent.messages().flush();
+                Inspector inspector = inspect(quorate)) {
+            announce(clients.connectString(), inspector);
             signals.await();
         }
         return 0;
+    }
+
+    /** Ends if the member halts, so that a supervisor restarts the process. */
+    private int serveAsMember() throws IOException {
+        MemberOptions options = config.load(parent.environment());
+        if (options.zooKeeperPort().isEmpty() && options.zooKeeperTlsAddress().isEmpty()) {
+            options = options.toBuilder().zooKeeperPort(port).build();
+        }
+        try (EnsembleMember member = EnsembleMember.of(options).start();
+                Quorate quorate = Quorate.builder().openLazily(member.backend());
+                Inspector inspector = inspect(quorate)) {
+            announce(member.zooKeeperAddress().orElseThrow(), inspector);
+            while (member.status().condition() != MemberStatus.Condition.FAILED) {
+                TimeUnit.SECONDS.sleep(1);
+            }
+            return QuorateCommand.FAILED;
+        } catch (InterruptedException e) {
+            // A signal has arrived.
+            return 0;
+        }
+    }
+
+    private Inspector inspect(Quorate quorate) throws IOException {
+        return Inspector.start(
+                quorate,
+                InspectorOptions.builder().port(inspectorPort).actions(actions).build());
+    }
+
+    private void announce(String address, Inspector inspector) {
+        parent.output().line("clients: zookeeper://" + address, address);
+        parent.messages().println("inspector: " + inspector.operatorUri());
+        parent.messages().flush();
     }
 }

@@ -12,6 +12,7 @@ import io.quorate.config.ConfigEntries;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.EnsembleMember;
 import io.quorate.embedded.MemberOptions;
+import io.quorate.embedded.ZooKeeperPort;
 import io.quorate.job.JobSnapshot;
 import io.quorate.job.Schedule;
 import io.quorate.leader.LeaderLatch;
@@ -408,8 +409,11 @@ final class QuorateCommandTest {
 
         assertThat(runHere("tree", "/locks")).isZero();
         assertThat(out).contains("/locks/orders/x-");
-        assertThat(runHere("members")).isZero();
-        assertThat(out).contains("leader");
+        try (ZooKeeperPort port = ensemble.openZooKeeperPort(0)) {
+            assertThat(run("members", "--uri", "zookeeper://" + port.connectString()))
+                    .isZero();
+        }
+        assertThat(out).contains("available: true", "standalone");
         List<Contender> holders = client.lock("orders").view().holders();
         assertThat(holders).extracting(Contender::token).containsExactly(lease.token());
     }

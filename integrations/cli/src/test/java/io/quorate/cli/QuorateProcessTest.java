@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.Quorate;
 import io.quorate.lease.LockLease;
+import io.quorate.support.FreePorts;
 import io.quorate.support.Thorough;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -18,12 +19,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.curator.test.TestingServer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -275,6 +279,39 @@ final class QuorateProcessTest {
             server.destroy();
             assertThat(server.waitFor()).isZero();
             Files.delete(address);
+        }
+    }
+
+    @Test
+    void threeServersWithTheSameSettingsSurviveAFailure() throws Exception {
+        assumeTrue(OS.LINUX.isCurrentOs(), "needs several loopback addresses");
+        Path key = Files.writeString(Files.createTempFile(directory, "cluster", ".key"), "5a".repeat(32));
+        String common = "unset QUORATE_URI; export QUORATE_MEMBER_CLUSTER=shop QUORATE_MEMBER_KEY_FILE=" + key
+                + " QUORATE_MEMBER_ADDRESSES=127.0.{ordinal}.1:"
+                + FreePorts.find(1).get(0);
+        IntFunction<String> command =
+                i -> common + " QUORATE_MEMBER_DIRECTORY=$1/" + i + " QUORATE_MEMBER_ORDINAL=" + i + "; exec $QUORATE ";
+        List<Integer> ports = FreePorts.find(3);
+        List<Process> servers = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            servers.add(script(command.apply(i) + "serve --inspector-port 0 --port " + ports.get(i)));
+        }
+        try (Quorate client = Quorate.builder().openLazily("zookeeper://127.0.0.1:" + ports.get(0))) {
+            Callable<Integer> tolerated =
+                    () -> client.admin().describe().join().failuresTolerated().orElse(-1);
+            await().atMost(WAIT_LIMIT).until(tolerated, count -> count == 1);
+
+            servers.get(2).destroy();
+            assertThat(servers.get(2).waitFor()).isZero();
+
+            assertThat(client.atomicLong("sum").addAndGet(1)).isOne();
+            assertThat(script(command.apply(0) + "members >$1/members").waitFor())
+                    .isZero();
+            assertThat(directory.resolve("members"))
+                    .content()
+                    .contains("failuresTolerated: 0", "127.0.2.1", "does not reach the voter 3");
+        } finally {
+            servers.forEach(server -> server.destroyForcibly().onExit().join());
         }
     }
 }

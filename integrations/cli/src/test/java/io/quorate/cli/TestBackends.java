@@ -12,6 +12,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.curator.test.TestingServer;
 import org.jspecify.annotations.Nullable;
@@ -60,8 +61,13 @@ final class TestBackends {
 
     /** Runs the command in this process, expects a status, and returns all that it has printed. */
     static String run(int status, Object... arguments) {
+        return runWith(Map.of(), status, arguments);
+    }
+
+    /** Runs the command as {@link #run} does, with the variables for credentials. */
+    static String runWith(Map<String, String> environment, int status, Object... arguments) {
         StringWriter printed = new StringWriter();
-        int actual = QuorateCommand.commandLine(Quorate.Builder::open)
+        int actual = QuorateCommand.commandLine(Quorate.Builder::open, environment)
                 .setOut(new PrintWriter(printed))
                 .setErr(new PrintWriter(printed))
                 .execute(Stream.of(arguments).map(String::valueOf).toArray(String[]::new));

@@ -29,6 +29,8 @@ final class CachedQuery<T> {
     private @Nullable CompletableFuture<T> latest;
     private long asked;
     private volatile @Nullable T known;
+    private volatile long answered = System.nanoTime();
+    private volatile boolean isFailing;
 
     /**
      * Creates a query without an answer.
@@ -47,7 +49,9 @@ final class CachedQuery<T> {
             asked = System.nanoTime();
             current = question.get();
             latest = current.whenComplete((answer, failure) -> {
+                isFailing = failure != null;
                 if (answer != null) {
+                    answered = System.nanoTime();
                     known = answer;
                 }
             });
@@ -79,6 +83,13 @@ final class CachedQuery<T> {
         } catch (ExecutionException e) {
             throw new CompletionException(e.getCause());
         }
+    }
+
+    /** Returns the age of the answer if a later question has failed or is overdue, and otherwise zero. */
+    synchronized Duration age() {
+        long now = System.nanoTime();
+        boolean isOverdue = latest != null && !latest.isDone() && now - asked > FIRST_ANSWER_TIMEOUT.toNanos();
+        return isFailing || isOverdue ? Duration.ofNanos(now - answered) : Duration.ZERO;
     }
 
     /** Forgets the answer after something has changed. */

@@ -36,7 +36,7 @@ public final class Inspector implements AutoCloseable {
     private Inspector(HttpServer server, Quorate quorate, InspectorOptions options) {
         this.server = server;
         this.stateCache = new StateCache(quorate);
-        this.site = new Site(quorate, stateCache, server.getAddress().getPort(), options.actions());
+        this.site = new Site(quorate, stateCache, options.actions());
     }
 
     /**

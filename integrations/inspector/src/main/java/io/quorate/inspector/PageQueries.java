@@ -1,6 +1,8 @@
 package io.quorate.inspector;
 
 import io.quorate.Quorate;
+import io.quorate.spi.BackendView;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -45,7 +47,12 @@ final class PageQueries {
             }
         });
         answer.put("matches", matches);
-        answer.put("ageMillis", stateCache.age().toMillis());
+        section.summary(answer);
+        section.overallProblem().ifPresent(problem -> answer.put("problem", problem));
+        stateCache.members.known().flatMap(BackendView::cluster).ifPresent(name -> answer.put("cluster", name));
+        // The members need no session, so they are current even if the watches are not.
+        Duration age = section == sections.get("MEMBERS") ? stateCache.members.age() : stateCache.age();
+        answer.put("ageMillis", age.toMillis());
         answer.put("actions", actions);
         return answer;
     }
@@ -53,7 +60,7 @@ final class PageQueries {
     /** Counts all, those that a search finds, and those with a problem. */
     private static <T> Map<String, Integer> count(Section<T> section, String search) {
         int found = 0;
-        int problems = 0;
+        int problems = section.overallProblem().isPresent() ? 1 : 0;
         for (Map.Entry<String, T> each : section.all().entrySet()) {
             found += section.matches(each.getKey(), each.getValue(), search) ? 1 : 0;
             problems += section.problem(each.getValue()).isPresent() ? 1 : 0;

@@ -45,6 +45,14 @@ abstract class Section<T> {
         return Optional.empty();
     }
 
+    /** Returns a problem of the whole section, which belongs to none of its rows. */
+    Optional<String> overallProblem() {
+        return Optional.empty();
+    }
+
+    /** Adds the facts that the page shows above the table. */
+    void summary(Map<String, Object> answer) {}
+
     /** Returns a number that puts the urgent ones first; 0 if there is nothing to do. */
     int urgency(T state) {
         return problem(state).isPresent() ? 1 : 0;

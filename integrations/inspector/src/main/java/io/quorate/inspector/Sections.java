@@ -5,11 +5,13 @@ import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.breaker.BreakerSnapshot;
 import io.quorate.breaker.CircuitBreaker;
+import io.quorate.discovery.ServiceSnapshot;
 import io.quorate.group.GroupSnapshot;
 import io.quorate.job.JobSnapshot;
 import io.quorate.job.JobSnapshot.Outcome;
 import io.quorate.lease.Contender;
 import io.quorate.lease.QueueView;
+import io.quorate.queue.TaskQueueSnapshot;
 import io.quorate.shard.ShardMap;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.BackendView.Role;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /** The sections of the page. */
 final class Sections {
@@ -36,8 +39,10 @@ final class Sections {
             sections.put(kind.name(), new Queues(stateCache.queues(kind)));
         }
         sections.put(Kind.JOB.name(), new Jobs(stateCache));
+        sections.put(Kind.TASK_QUEUE.name(), new Tasks(stateCache));
         sections.put(Kind.SHARDS.name(), new Shards(stateCache));
         sections.put(Kind.GROUP.name(), new Groups(stateCache));
+        sections.put(Kind.SERVICE.name(), new Services(stateCache));
         sections.put(Kind.CIRCUIT_BREAKER.name(), new Breakers(stateCache));
         sections.put(Kind.CONFIG.name(), new Configs(quorate, stateCache));
         sections.put("MEMBERS", new Members(stateCache));
@@ -139,6 +144,10 @@ final class Sections {
         @Override
         void row(Job job, Map<String, Object> row) {
             job.state().nextDueAt().ifPresent(due -> row.put("next", due.toEpochMilli()));
+            job.state().schedule().ifPresent(schedule -> {
+                row.put("schedule", schedule.text());
+                schedule.zone().ifPresent(zone -> row.put("zone", zone));
+            });
             row.put("paused", job.state().pause().isPresent());
             job.state().runs().stream().findFirst().ifPresent(run -> row.put("last", run(run)));
             row.put("instances", job.instances().all().size());
@@ -234,6 +243,113 @@ final class Sections {
         }
     }
 
+    private static final class Services extends Watched<ServiceSnapshot> {
+
+        Services(StateCache stateCache) {
+            super(stateCache.services);
+        }
+
+        private static long serving(ServiceSnapshot service) {
+            return service.instances().stream().filter(each -> !each.draining()).count();
+        }
+
+        @Override
+        Optional<String> problem(ServiceSnapshot service) {
+            if (serving(service) == 0) {
+                return Optional.of("no instance takes calls");
+            }
+            return service.invalid() > 0 ? Optional.of(service.invalid() + " cannot be read") : Optional.empty();
+        }
+
+        @Override
+        void row(ServiceSnapshot service, Map<String, Object> row) {
+            row.put("serving", serving(service));
+            row.put("draining", service.instances().size() - serving(service));
+            row.put(
+                    "zones",
+                    service.instances().stream()
+                            .flatMap(each -> each.zone().stream())
+                            .distinct()
+                            .sorted()
+                            .limit(MOST)
+                            .toList());
+        }
+
+        @Override
+        void details(String name, ServiceSnapshot service, Map<String, Object> item) {
+            item.put(
+                    "instances",
+                    service.instances().stream()
+                            .limit(MOST)
+                            .map(Services::instance)
+                            .toList());
+        }
+
+        private static Map<String, Object> instance(ServiceSnapshot.Instance instance) {
+            return Map.of(
+                    "endpoint", instance.endpoint().toString(),
+                    "zone", instance.zone().orElse(""),
+                    "weight", instance.weight(),
+                    "draining", instance.draining());
+        }
+    }
+
+    /** Task queues. Their snapshots contain no payloads, which may be secrets. */
+    private static final class Tasks extends Watched<TaskQueueSnapshot> {
+
+        /** How long a task may wait without a consumer. A consumer that polls is not listed between its calls. */
+        private static final Duration UNSERVED = Duration.ofMinutes(1);
+
+        Tasks(StateCache stateCache) {
+            super(stateCache.taskQueues);
+        }
+
+        private static Optional<Instant> oldest(TaskQueueSnapshot queue) {
+            return queue.waiting().stream().map(TaskQueueSnapshot.Item::since).min(Comparator.naturalOrder());
+        }
+
+        @Override
+        Optional<String> problem(TaskQueueSnapshot queue) {
+            if (queue.consumers().isEmpty()
+                    && oldest(queue)
+                            .filter(Instant.now().minus(UNSERVED)::isAfter)
+                            .isPresent()) {
+                return Optional.of("no consumer");
+            }
+            return queue.setAside().isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(queue.setAside().size() + " set aside");
+        }
+
+        @Override
+        void row(TaskQueueSnapshot queue, Map<String, Object> row) {
+            row.put("waiting", queue.waiting().size());
+            row.put("taken", queue.taken().size());
+            row.put("setAside", queue.setAside().size());
+            row.put("consumers", queue.consumers().size());
+            oldest(queue).ifPresent(since -> row.put("oldest", since.toEpochMilli()));
+        }
+
+        @Override
+        void details(String name, TaskQueueSnapshot queue, Map<String, Object> item) {
+            item.put("owners", queue.consumers().stream().limit(MOST).toList());
+            item.put("waitingTasks", tasks(queue.waiting()));
+            item.put("takenTasks", tasks(queue.taken()));
+            item.put("setAsideTasks", tasks(queue.setAside()));
+        }
+
+        private static List<Map<String, Object>> tasks(List<TaskQueueSnapshot.Item> all) {
+            return all.stream()
+                    .limit(MOST)
+                    .map(task -> Map.<String, Object>of(
+                            "id", task.id(),
+                            "deliveries", task.deliveries(),
+                            "since", task.since().toEpochMilli(),
+                            "consumer", task.consumer().orElse("")))
+                    .toList();
+        }
+    }
+
     private static final class Breakers extends Watched<BreakerSnapshot> {
 
         Breakers(StateCache stateCache) {
@@ -315,11 +431,39 @@ final class Sections {
         }
 
         @Override
+        Optional<String> overallProblem() {
+            return stateCache.members.known().flatMap(Members::quorumProblem);
+        }
+
+        private static Optional<String> quorumProblem(BackendView view) {
+            if (!view.available()) {
+                return Optional.of("The backend accepts no writes.");
+            }
+            return voters(view) > 1 && view.failuresTolerated().equals(OptionalInt.of(0))
+                    ? Optional.of("The quorum survives no more failures.")
+                    : Optional.empty();
+        }
+
+        private static long voters(BackendView view) {
+            return view.members().stream().filter(BackendView.Member::voter).count();
+        }
+
+        @Override
+        void summary(Map<String, Object> answer) {
+            stateCache
+                    .members
+                    .known()
+                    .ifPresent(view ->
+                            view.failuresTolerated().ifPresent(count -> answer.put("failuresTolerated", count)));
+        }
+
+        @Override
         Optional<String> problem(BackendView.Member member) {
             if (member.alert().isPresent()) {
                 return member.alert();
             } else if (member.role() == Role.UNREACHABLE) {
-                return Optional.of("does not answer");
+                // A member without a vote remains listed after scaling down.
+                return member.voter() ? Optional.of("does not answer") : Optional.empty();
             } else if (member.role() == Role.LOOKING) {
                 return Optional.of("has no leader");
             }
@@ -329,6 +473,8 @@ final class Sections {
         @Override
         void row(BackendView.Member member, Map<String, Object> row) {
             row.put("role", member.role().name().toLowerCase(Locale.ROOT));
+            row.put("voter", member.voter());
+            member.address().ifPresent(address -> row.put("address", address));
             member.epoch().ifPresent(epoch -> row.put("epoch", epoch));
             member.latency().ifPresent(latency -> row.put("latencyMicros", latency.toNanos() / 1_000));
             member.connections().ifPresent(count -> row.put("connections", count));

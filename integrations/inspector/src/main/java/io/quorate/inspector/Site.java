@@ -15,9 +15,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -47,13 +47,14 @@ final class Site {
             "/preact.mjs", "text/javascript",
             "/htm.mjs", "text/javascript");
 
-    private final Set<String> hosts;
+    /** Any port is accepted, because a tunnel has its own. DNS rebinding needs a name that the attacker controls. */
+    private static final Pattern LOOPBACK = Pattern.compile("(?i)(localhost|127\\.0\\.0\\.1|\\[::1])(:[0-9]{1,5})?");
+
     private final String token;
     private final PageQueries facts;
     private final Optional<Actions> actions;
 
-    Site(Quorate quorate, StateCache stateCache, int port, boolean actions) {
-        this.hosts = Set.of("localhost:" + port, "127.0.0.1:" + port, "[::1]:" + port);
+    Site(Quorate quorate, StateCache stateCache, boolean actions) {
         byte[] random = new byte[16];
         new SecureRandom().nextBytes(random);
         this.token = Base64.getUrlEncoder().withoutPadding().encodeToString(random);
@@ -67,7 +68,7 @@ final class Site {
     }
 
     Response answer(Request request) {
-        if (!request.header().apply("Host").filter(hosts::contains).isPresent()) {
+        if (!request.header().apply("Host").filter(LOOPBACK.asMatchPredicate()).isPresent()) {
             return text(421, "open this page as http://localhost");
         }
         String path = request.uri().getPath();

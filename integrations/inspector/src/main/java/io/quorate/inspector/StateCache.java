@@ -5,9 +5,11 @@ import io.quorate.Quorate;
 import io.quorate.breaker.BreakerSnapshot;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigPublisher.Status.Instance;
+import io.quorate.discovery.ServiceSnapshot;
 import io.quorate.group.GroupSnapshot;
 import io.quorate.job.JobSnapshot;
 import io.quorate.lease.QueueView;
+import io.quorate.queue.TaskQueueSnapshot;
 import io.quorate.shard.ShardMap;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.OpenSession;
@@ -37,6 +39,8 @@ final class StateCache implements AutoCloseable {
     final OnDemandWatch<BreakerSnapshot> breakers;
     final OnDemandWatch<JobSnapshot> jobs;
     final OnDemandWatch<GroupSnapshot> groups;
+    final OnDemandWatch<ServiceSnapshot> services;
+    final OnDemandWatch<TaskQueueSnapshot> taskQueues;
     final OnDemandWatch<ShardMap> shards;
     final OnDemandWatch<ConfigPublisher.Content> configs;
     final OnDemandWatch<List<Instance>> configInstances;
@@ -59,12 +63,15 @@ final class StateCache implements AutoCloseable {
         breakers = new OnDemandWatch<>(quorate.admin()::watchCircuitBreakers);
         jobs = new OnDemandWatch<>(quorate.admin()::watchJobs);
         groups = new OnDemandWatch<>(quorate.admin()::watchGroups);
+        services = new OnDemandWatch<>(quorate.admin()::watchServices);
+        taskQueues = new OnDemandWatch<>(quorate.admin()::watchTaskQueues);
         shards = new OnDemandWatch<>(quorate.admin()::watchShards);
         configs = new OnDemandWatch<>(quorate.admin()::watchConfigs);
         configInstances = new OnDemandWatch<>(quorate.admin()::watchConfigInstances);
         members = new CachedQuery<>(quorate.admin()::describe, Duration.ofSeconds(2));
         sessions = new CachedQuery<>(quorate.admin()::sessions, Duration.ofSeconds(10));
-        watchers = new ArrayList<>(List.of(breakers, jobs, groups, shards, configs, configInstances));
+        watchers = new ArrayList<>(
+                List.of(breakers, jobs, groups, services, taskQueues, shards, configs, configInstances));
         watchers.addAll(queues.values());
         timer.scheduleWithFixedDelay(
                 () -> watchers.forEach(OnDemandWatch::closeIfUnused),

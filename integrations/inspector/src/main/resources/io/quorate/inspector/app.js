@@ -1,11 +1,14 @@
 import { render } from './preact.mjs';
-import { html, Chart, duration, number } from './parts.js';
+import { html, Chart, duration, number, plural } from './parts.js';
 import { SECTIONS, spark } from './sections.js';
 
 const ROWS = 50;
 
 /** How many values a chart shows: one per second. */
 const SAMPLES = 600;
+
+/** A watch that has just opened is out of date for a moment, which is no reason for an alarm. */
+const STALE_MILLIS = 1000;
 
 const state = { answer: null, failure: null, asked: 0, waiting: false, dialog: null, said: null, section: null };
 const history = new Map();
@@ -80,7 +83,8 @@ function remember(section, answer) {
     // Between two seconds the page also asks when the operator clicks.
     if (Date.now() - known.at < 700) continue;
     known.at = Date.now();
-    known.samples = [...known.samples, measure.value(row)].slice(-SAMPLES);
+    const value = answer.ageMillis >= STALE_MILLIS ? undefined : measure.value(row);
+    known.samples = [...known.samples, value].slice(-SAMPLES);
     history.set(section + name, known);
   }
 }
@@ -196,22 +200,26 @@ function Sections({ here }) {
         <svg viewBox="0 0 16 16" aria-hidden="true"><path d=${section.icon} /></svg>
         <span>${section.title}</span>
         ${problems > 0 && !here.search
-          ? html`<span class="problems" title=${problems + ' of ' + found + ' with a problem'}>${number(problems)}</span>`
+          ? html`<span class="problems" title=${plural(problems, 'problem', 'problems')}>${number(problems)}</span>`
           : found > 0 && html`<span class="count">${number(found)}</span>`}</a>`;
   })}</nav>`;
 }
 
+const cluster = () => state.answer && state.answer.cluster;
+
 function Page() {
   const here = place();
   const answer = state.answer && state.answer.section === here.section ? state.answer : null;
-  const { title, about, urgent } = SECTIONS[here.section];
-  const stale = state.answer ? state.answer.ageMillis : 0;
+  const { title, about, urgent, Summary } = SECTIONS[here.section];
+  const stale = state.answer && state.answer.ageMillis >= STALE_MILLIS ? state.answer.ageMillis : 0;
+  const live = state.answer && !state.failure && !stale;
   return html`
     <header class="top">
       <a class="brand" href="#"><img src="icon.svg" alt="" /> Quorate</a>
+      ${cluster() && html`<strong class="cluster" title=${'Cluster ' + cluster()}>${cluster()}</strong>`}
       <input type="search" placeholder="Search all names" aria-label="Search all names" value=${here.search}
              onInput=${(e) => go({ search: e.target.value, from: 0 }, true)} />
-      <span class=${'live ' + (state.failure || stale ? 'off' : '')}>${state.failure || stale ? 'not live' : 'live'}</span>
+      <span class=${'live ' + (live ? '' : 'off')}>${live ? 'live' : 'not live'}</span>
     </header>
     <${Sections} here=${here} />
     <main>
@@ -221,6 +229,7 @@ function Page() {
       <div class="title"><div><h1>${title}</h1><p class="soft">${about}</p></div>
         ${urgent && html`<button aria-pressed=${here.sort !== ''} onClick=${() => go({ sort: here.sort ? '' : 'urgent', from: 0 })}>${urgent}</button>`}
       </div>
+      ${answer && Summary && html`<${Summary} answer=${answer} />`}
       ${answer ? html`<${Table} here=${here} answer=${answer} />` : !state.failure && html`<p class="empty">Loading …</p>`}
     </main>
     <${Details} here=${here} answer=${answer} />
@@ -228,7 +237,7 @@ function Page() {
 }
 
 function draw() {
-  document.title = (SECTIONS[place().section].title || '') + ' · Quorate';
+  document.title = [SECTIONS[place().section].title, cluster(), 'Quorate'].filter(Boolean).join(' · ');
   render(html`<${Page} />`, document.body);
   if (state.section !== place().section) {
     state.section = place().section;
@@ -252,4 +261,6 @@ document.addEventListener('visibilitychange', () => document.hidden || refresh()
 // A slow answer must arrive before the next question, which would make it worthless.
 setInterval(() => document.hidden || state.waiting || refresh(), 1000);
 document.body.textContent = '';
+// Without a quorum the first answer takes seconds, and the operator needs the link to the members.
+draw();
 refresh();

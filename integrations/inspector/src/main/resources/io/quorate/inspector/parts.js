@@ -15,7 +15,7 @@ export function duration(millis) {
 }
 
 export const since = (instant) => duration(Date.now() - instant);
-export const time = (instant) => new Date(instant).toLocaleString();
+export const time = (instant) => new Date(instant).toLocaleString(undefined, { timeZoneName: 'short' });
 export const number = (value) => value.toLocaleString('en');
 export const plural = (count, one, many) => number(count) + ' ' + (count === 1 ? one : many);
 
@@ -25,31 +25,42 @@ export function Badge({ tone, children }) {
   return html`<span class=${'badge ' + (tone || '')}>${children}</span>`;
 }
 
-/** Draws one value per second, the latest at the right edge. */
+const known = (samples) => samples.filter((value) => value !== undefined);
+
+/** Draws one value per second, the latest at the right edge. An unknown value leaves a gap. */
 function Curve({ samples, seconds, top, tone }) {
-  const max = Math.max(top || 1, ...samples);
-  const x = (i) => (100 * (i + seconds - samples.length)) / (seconds - 1);
-  const points = samples.map((value, i) => `${x(i).toFixed(2)},${(38 - (36 * value) / max).toFixed(1)}`).join(' ');
+  const max = Math.max(top || 1, ...known(samples));
+  const x = (i) => ((100 * (i + seconds - samples.length)) / (seconds - 1)).toFixed(2);
+  const lines = [];
+  samples.forEach((value, i) => {
+    if (value === undefined) return;
+    if (samples[i - 1] === undefined) lines.push([]);
+    lines.at(-1).push([x(i), (38 - (36 * value) / max).toFixed(1)]);
+  });
   return html`<svg class=${'curve ' + (tone || '')} viewBox="0 0 100 40" preserveAspectRatio="none" aria-hidden="true">
-    <polygon points=${`${x(0).toFixed(2)},40 ${points} 100,40`} /><polyline points=${points} />
+    ${lines.map((line) => html`
+      <polygon points=${`${line[0][0]},40 ${line.join(' ')} ${line.at(-1)[0]},40`} />
+      <polyline points=${line.join(' ')} />`)}
   </svg>`;
 }
 
 /** A small chart beside a number. A straight line would say no more than the number. */
 export function Spark({ measure, samples }) {
   const latest = (samples || []).slice(-60);
-  if (latest.every((value) => value === latest[0])) return null;
+  if (new Set(known(latest)).size < 2) return null;
   return html`<span class="spark" title=${measure.label + ' in the last minute'}>
     <${Curve} samples=${latest} seconds=${60} top=${measure.top} tone=${measure.tone} /></span>`;
 }
 
 /** A chart of the time since the page was opened. */
 export function Chart({ measure, samples }) {
-  if (!samples || samples.length < 2) return null;
+  if (!samples || known(samples).length < 2) return null;
+  const now = samples.at(-1);
   const seconds = Math.max(60, samples.length);
   return html`<figure class="chart">
-    <figcaption>${measure.label} <strong>${measure.text(samples[samples.length - 1])}</strong></figcaption>
+    <figcaption>${measure.label} <strong>${now === undefined ? 'unknown' : measure.text(now)}</strong></figcaption>
     <${Curve} samples=${samples} seconds=${seconds} top=${measure.top} tone=${measure.tone} />
-    <div class="axis"><span>${duration(seconds * 1000)} ago</span><span>at most ${measure.text(Math.max(...samples))}</span><span>now</span></div>
+    <div class="axis"><span>${duration(seconds * 1000)} ago</span>
+      <span>at most ${measure.text(Math.max(...known(samples)))}</span><span>now</span></div>
   </figure>`;
 }

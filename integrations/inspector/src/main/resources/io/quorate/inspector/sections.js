@@ -2,7 +2,8 @@ import { html, Badge, Spark, duration, number, plural, since, time } from './par
 
 const soft = (text) => html`<span class="soft">${text}</span>`;
 const problem = (row, well) =>
-  row.problem ? html`<${Badge} tone="bad">${row.problem}<//>` : well ? html`<${Badge} tone="good">${well}<//>` : null;
+  row.problem ? html`<${Badge} tone="bad long">${row.problem}<//>`
+    : well ? html`<${Badge} tone="good">${well}<//>` : null;
 
 // ---- rows
 
@@ -11,7 +12,7 @@ function QueueRow({ row, spark }) {
   const more = row.holders - 1;
   return html`
     <td class="name">${row.name}</td>
-    <td>${holder ? html`<span class="owner">${holder.owner}</span>${more > 0 && soft(` and ${more} more`)}` : soft('changing hands')}</td>
+    <td>${holder ? html`${holder.owner}${more > 0 && soft(` and ${more} more`)}` : soft('changing hands')}</td>
     <td class="number">${holder && html`<span title=${time(holder.since)}>${since(holder.since)} ago</span>`}</td>
     <td class="number optional soft">${holder && holder.token}</td>
     <td class="last">${spark}<span class="waiting">${row.waiting > 0 ? html`<${Badge} tone="busy">${plural(row.waiting, 'waits', 'wait')}<//>` : soft('–')}</span></td>`;
@@ -19,10 +20,12 @@ function QueueRow({ row, spark }) {
 
 const outcomeTone = (outcome) => ({ SUCCEEDED: 'good', RUNNING: 'busy', SKIPPED: 'busy' })[outcome] || 'bad';
 
+const schedule = (job) => (job.zone ? `${job.schedule} in ${job.zone}` : job.schedule);
+
 function JobRow({ row }) {
   const { last } = row;
   return html`
-    <td class="name">${row.name}</td>
+    <td class="name">${row.name}<span class="soft small">${schedule(row)}</span></td>
     <td class="number">${row.paused || !row.next ? soft('–') : row.next < Date.now() ? soft('due') : 'in ' + duration(row.next - Date.now())}</td>
     <td>${last ? html`<${Badge} tone=${outcomeTone(last.outcome)}>${last.outcome.toLowerCase()}<//> <span class="soft number optional">${since(last.started)} ago</span>` : soft('never ran')}</td>
     <td class="number optional">${row.instances}</td>
@@ -63,14 +66,44 @@ function ConfigRow({ row }) {
     <td class="last">${problem(row, row.instances > 0 && 'up to date')}</td>`;
 }
 
-function MemberRow({ row, spark }) {
-  const tone = row.role === 'unreachable' ? 'bad' : row.role === 'looking' ? 'busy' : 'good';
+function TaskQueueRow({ row, spark }) {
   return html`
     <td class="name">${row.name}</td>
-    <td><${Badge} tone=${tone}>${row.role}<//></td>
-    <td class="number optional">${row.latencyMicros > 0 ? (row.latencyMicros / 1000).toFixed(1) + ' ms' : soft('–')}</td>
-    <td class="number optional">${row.connections}</td>
-    <td class="last">${spark}${problem(row)} ${row.behind > 0 && html`<span class="number">${number(row.behind)} behind</span>`}</td>`;
+    <td class="number">${plural(row.waiting, 'waits', 'wait')}
+      ${row.oldest && html`<span class="soft small">the oldest for ${since(row.oldest)}</span>`}</td>
+    <td class="number">${number(row.taken)} taken</td>
+    <td class="number optional">${number(row.consumers)}</td>
+    <td class="last">${spark}${problem(row)}</td>`;
+}
+
+function ServiceRow({ row, spark }) {
+  return html`
+    <td class="name">${row.name}</td>
+    <td class="number">${plural(row.serving, 'takes calls', 'take calls')}
+      ${row.draining > 0 && html`<span class="soft small">${plural(row.draining, 'drains', 'drain')}</span>`}</td>
+    <td class="optional">${row.zones.join(', ') || soft('–')}</td>
+    <td class="last">${spark}${problem(row)}</td>`;
+}
+
+const latency = (row) => (row.latencyMicros > 0 ? (row.latencyMicros / 1000).toFixed(2) + ' ms' : undefined);
+
+function MemberRow({ row, spark }) {
+  const tone = { unreachable: row.problem ? 'bad' : '', looking: 'busy' }[row.role] ?? 'good';
+  return html`
+    <td class="name">${row.name}<span class="soft small">${row.address}</span></td>
+    <td><${Badge} tone=${tone}>${row.role}<//>${!row.voter && html`<span class="soft small">no vote</span>`}</td>
+    <td class="number">${row.behind === undefined ? soft('unknown') : number(row.behind) + ' behind'}</td>
+    <td class="number optional">${latency(row) ?? soft('–')}</td>
+    <td class="number optional">${row.connections ?? soft('–')}</td>
+    <td class="last">${spark}${problem(row)}</td>`;
+}
+
+function Quorum({ answer }) {
+  const count = answer.failuresTolerated;
+  if (answer.problem) return html`<p class="alarm">${answer.problem}</p>`;
+  if (count === undefined) return null;
+  if (count === 0) return html`<p class="note">A single voter survives no failure.</p>`;
+  return html`<p class="said">The quorum survives ${plural(count, 'more failure', 'more failures')}.</p>`;
 }
 
 function SessionRow({ row }) {
@@ -125,6 +158,8 @@ function JobDetails({ section, item, act }) {
         ? html`<button onClick=${() => act({ action: 'resume', name, title: 'Resume', text: 'The next run is that of the first due time from now on.' })}>Resume</button>`
         : html`<button onClick=${() => act({ action: 'pause', name, title: 'Pause', text: 'No instance starts a run until you resume the job. A run in progress continues.' })}>Pause</button>`}
     </p>`}
+    <h3>Schedule</h3>
+    <p>${schedule(item) || soft('unknown')}</p>
     <h3>Next run</h3>
     <p>${item.next ? time(item.next) : item.paused ? 'none while it is paused' : 'the schedule has ended'}</p>
     <h3>Instances</h3>
@@ -198,9 +233,38 @@ function ConfigDetails({ item, act }) {
     <p class="keys">${item.keys.map((key) => html`<code>${key}</code> `)}</p>`;
 }
 
+function Tasks({ title, count, tasks }) {
+  return count > 0 && html`<h3>${title}: ${number(count)}</h3>
+    <ul class="plain">${tasks.map((task) => html`<li key=${task.id}>
+      <code>${task.id}</code> <strong>${task.consumer}</strong>
+      <span class="soft small">for ${since(task.since)} · ${plural(task.deliveries, 'delivery', 'deliveries')}</span>
+    </li>`)}</ul>`;
+}
+
+function TaskQueueDetails({ item }) {
+  return html`
+    <h3>Consumers: ${number(item.consumers)}</h3>
+    <ul class="plain">${item.owners.map((owner) => html`<li><strong>${owner}</strong></li>`)}</ul>
+    <${Tasks} title="Set aside" count=${item.setAside} tasks=${item.setAsideTasks} />
+    <${Tasks} title="Taken" count=${item.taken} tasks=${item.takenTasks} />
+    <${Tasks} title="Waiting" count=${item.waiting} tasks=${item.waitingTasks} />`;
+}
+
+function ServiceDetails({ item }) {
+  return html`<h3>Instances</h3>
+    <ul class="plain">${item.instances.map((each) => html`<li>
+      <strong>${each.endpoint}</strong> ${each.draining && html`<${Badge} tone="busy">drains<//>`}
+      <span class="soft small">${each.zone && each.zone + ' · '}weight ${each.weight}</span></li>`)}
+    </ul>`;
+}
+
 function MemberDetails({ item }) {
-  const facts = [['Role', item.role], ['Epoch', item.epoch], ['Clients', item.connections], ['Transactions behind the leader', item.behind]];
-  return html`<dl>${facts.map(([name, value]) => value !== undefined && html`<dt>${name}</dt><dd class="number">${typeof value === 'number' ? number(value) : value}</dd>`)}</dl>`;
+  const facts = [
+    ['Role', item.role], ['Votes', item.voter ? 'yes' : 'no'], ['Epoch', item.epoch],
+    ['Latency', latency(item)], ['Clients', item.connections], ['Transactions behind', item.behind ?? 'unknown'],
+  ];
+  return html`<p class="soft">${item.address}</p><dl>${facts.map(([name, value]) => value !== undefined && html`
+    <dt>${name}</dt><dd>${typeof value === 'number' ? number(value) : value}</dd>`)}</dl>`;
 }
 
 function SessionDetails({ item, act }) {
@@ -230,6 +294,12 @@ export const SECTIONS = {
     heads: ['Name', 'Next run', 'Last run', 'Instances', ''], optional: [3], Row: JobRow, Details: JobDetails,
     icon: 'M8 2.2a5.8 5.8 0 1 0 0 11.6A5.8 5.8 0 0 0 8 2.2zM8 5v3.2l2 1.3',
   },
+  TASK_QUEUE: {
+    title: 'Task queues', about: 'Which tasks wait, and which have failed', urgent: 'Problems first',
+    heads: ['Name', 'Waiting', 'Taken', 'Consumers', ''], optional: [3], Row: TaskQueueRow, Details: TaskQueueDetails,
+    measure: { ...waiting, label: 'Tasks that wait' },
+    icon: 'M2.5 9 4 3h8l1.5 6v4h-11zM2.5 9h3l1 1.5h3l1-1.5h3',
+  },
   SHARDS: {
     title: 'Shards', about: 'Which instance owns which part', urgent: 'Problems first',
     heads: ['Name', 'Shards', 'Owners', ''], Row: ShardsRow, Details: ShardsDetails,
@@ -241,10 +311,19 @@ export const SECTIONS = {
     measure: { label: 'Members', value: (row) => row.members, text: number },
     icon: 'M6 7.7A2.3 2.3 0 1 0 6 3a2.3 2.3 0 0 0 0 4.7zM2 13c0-2 1.7-3.2 4-3.2s4 1.2 4 3.2M10.5 3.3a2.2 2.2 0 0 1 0 4.2M12 10c1.3.4 2 1.5 2 3',
   },
+  SERVICE: {
+    title: 'Services', about: 'Which instances take calls', urgent: 'Problems first',
+    heads: ['Name', 'Instances', 'Zones', ''], optional: [2], Row: ServiceRow, Details: ServiceDetails,
+    measure: { label: 'Instances that take calls', value: (row) => row.serving, text: number },
+    icon: 'M6 2.5h4v3H6zM2 10.5h4v3H2zM10 10.5h4v3h-4zM8 5.5V8M4 10.5V8h8v2.5',
+  },
   CIRCUIT_BREAKER: {
     group: 'Settings', title: 'Circuit breakers', about: 'Why calls are rejected', urgent: 'Problems first',
     heads: ['Name', 'State', 'Calls of all instances'], Row: BreakerRow, Details: BreakerDetails,
-    measure: { label: 'Failed calls', value: (row) => (row.calls ? (100 * row.failures) / row.calls : 0), text: (value) => Math.round(value) + ' %', top: 100, tone: 'bad' },
+    measure: {
+      label: 'Failed calls', value: (row) => (row.calls ? (100 * row.failures) / row.calls : undefined),
+      text: (value) => Math.round(value) + ' %', top: 100, tone: 'bad',
+    },
     icon: 'M9 2 4 9h3.5L7 14l5-7H8.5z',
   },
   CONFIG: {
@@ -254,8 +333,11 @@ export const SECTIONS = {
   },
   MEMBERS: {
     group: 'Servers and clients', title: 'Members', about: 'How the servers are',
-    heads: ['Member', 'Role', 'Latency', 'Clients', ''], optional: [2, 3], Row: MemberRow, Details: MemberDetails,
-    measure: { label: 'Transactions behind the leader', value: (row) => row.behind || 0, text: number, top: 10, tone: 'bad' },
+    heads: ['Member', 'Role', 'Lag', 'Latency', 'Clients', ''], optional: [3, 4],
+    Summary: Quorum, Row: MemberRow, Details: MemberDetails,
+    measure: {
+      label: 'Transactions behind the leader', value: (row) => row.behind, text: number, top: 10, tone: 'bad',
+    },
     icon: 'M2.5 3h11v4h-11zM2.5 9h11v4h-11zM5 5h.01M5 11h.01',
   },
   SESSIONS: {

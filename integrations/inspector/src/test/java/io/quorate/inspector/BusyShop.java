@@ -6,14 +6,19 @@ import io.quorate.Subscription;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreakerOptions;
 import io.quorate.config.ConfigUpdate;
+import io.quorate.discovery.Endpoint;
+import io.quorate.discovery.ServiceRegistration;
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
 import io.quorate.lease.LockLease;
+import io.quorate.queue.TaskLease;
+import io.quorate.queue.TaskQueue;
 import io.quorate.shard.Shard;
 import io.quorate.shard.ShardOwner;
 import io.quorate.spi.Backend;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -50,19 +55,34 @@ final class BusyShop implements AutoCloseable {
                     .asyncTask(BusyShop::serve)
                     .build(each)
                     .start();
+            int number = instances.indexOf(each);
+            ServiceRegistration.builder("checkout", new Endpoint("10.0.0." + (11 + number), 8443))
+                    .zone(number % 2 == 0 ? "eu-west-1a" : "eu-west-1b")
+                    .start(each);
             startJobs(each);
             each.watchConfig("shop/limits", Shop.class).await(WAIT_LIMIT);
         }
         first.configPublisher("shop/limits")
                 .publish(ConfigUpdate.create().set("limit", "many").by("jonas").because("the sale begins"));
         first.lock("backup/nightly").acquire();
+        queueInvoices(first);
         for (int i = 0; i < ORDERS; i++) {
             serve("orders/" + (1000 + i), Duration.ofMillis(400 + random.nextInt(4_000)));
         }
     }
 
+    /** Leaves one task set aside, one taken, and three waiting. */
+    private static void queueInvoices(Quorate instance) throws InterruptedException {
+        TaskQueue invoices = TaskQueue.builder("invoices").maxDeliveries(1).build(instance);
+        for (int i = 0; i < 5; i++) {
+            invoices.put(Bytes.utf8("invoice " + i));
+        }
+        invoices.take(WAIT_LIMIT).close();
+        TaskLease unused = invoices.take(WAIT_LIMIT);
+    }
+
     private static void startJobs(Quorate instance) {
-        ScheduledJob.builder("reports/hourly", Schedule.every(Duration.ofHours(1)))
+        ScheduledJob.builder("reports/hourly", Schedule.cron("0 * * * *", ZoneId.of("Europe/Berlin")))
                 .asyncTask(run -> CompletableFuture.completedFuture(null))
                 .build(instance)
                 .start();

@@ -21,10 +21,12 @@ final class CachedQueryTest {
                         : CompletableFuture.completedFuture("answer"),
                 Duration.ofDays(1));
         assertThatThrownBy(recent::await).hasRootCauseMessage("no quorum");
+        assertThat(recent.age()).isPositive();
 
         await().atMost(Duration.ofMinutes(1)).until(() -> recent.known().isPresent());
 
         assertThat(recent.known()).contains("answer");
         assertThat(asked).hasValue(2);
+        assertThat(recent.age()).isZero();
     }
 }

@@ -8,6 +8,7 @@ import io.quorate.Quorate;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.lease.LockLease;
+import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
 import io.quorate.support.Thorough;
 import java.io.File;
@@ -67,8 +68,9 @@ final class InspectorPageTest {
         Optional<File> chromium = onPath("chromium");
         assumeTrue(driver.isPresent() && chromium.isPresent(), "chromium and chromedriver are not on the path");
         ensemble.start();
+        Backend backend = new DescribedBackend(ensemble.backend(), DescribedBackend.degraded());
         for (String name : List.of("shop-1", "shop-2", "billing-1", "inspector")) {
-            clients.add(Quorate.builder().ownerName(name).open(ensemble.backend()));
+            clients.add(Quorate.builder().ownerName(name).open(backend));
         }
         inspector = Inspector.start(
                 clients.get(3), InspectorOptions.builder().actions(true).build());
@@ -146,7 +148,7 @@ final class InspectorPageTest {
         handOver(lease, next, "shop-2");
         handOver(next.join(), last, "billing-1");
         assertThat(text()).as("a name stays text").contains("<script>document.title='owned'</script>");
-        assertThat(browser.getTitle()).isEqualTo("Locks · Quorate");
+        assertThat(browser.getTitle()).isEqualTo("Locks · shop-eu · Quorate");
         assertThat(other.isHeld() && script.isHeld()).isTrue();
     }
 
@@ -207,6 +209,70 @@ final class InspectorPageTest {
                 .until(() -> text().contains("3 refuse it") && text().contains("limit: the value is not an int"));
     }
 
+    /** With {@code -Dscreenshots}, leaves a screenshot of each page in {@code target/pages}. */
+    @Test
+    void everyPageFitsWithAndWithoutItsDrawer() throws Exception {
+        try (BusyShop shop = new BusyShop(ensemble.backend());
+                Quorate pod = Quorate.builder()
+                        .ownerName("app@checkout-service-7d9f8b6c5d-x2x4z.production:4711")
+                        .open(ensemble.backend())) {
+            shop.failDeliveries();
+            var exports = pod.semaphore("exports/3f2b8c1e9a7d4e6fb5c0a1d2e3f4a5b6c7d8e9f0");
+            exports.setPermits(2);
+            var unused = exports.acquire();
+            resize(1280, 720, "light");
+            browser.get(inspector.operatorUri().toString());
+            for (WebElement link : browser.findElements(By.cssSelector(".sections a"))) {
+                String address = String.valueOf(link.getDomAttribute("href"));
+                String section = address.substring("#section=".length());
+                show("section=" + section);
+                awaitElement("body:has(a[aria-current][href='" + address + "']) tbody tr");
+                assertFits(section);
+                browser.executeScript("document.querySelector('tbody tr').click()");
+                awaitElement("aside h3, aside dl");
+                assertFits(section + "-drawer");
+            }
+            assertThat(browser.getTitle()).startsWith("Sessions");
+        }
+    }
+
+    private void awaitElement(String selector) {
+        await().atMost(WAIT_LIMIT)
+                .pollInterval(Duration.ofMillis(20))
+                .until(() -> !browser.findElements(By.cssSelector(selector)).isEmpty());
+    }
+
+    private void assertFits(String page) throws IOException {
+        if (System.getProperty("screenshots") != null) {
+            Path directory = Files.createDirectories(Path.of("target/pages"));
+            Files.write(directory.resolve(page + ".png"), browser.getScreenshotAs(OutputType.BYTES));
+        }
+        Object faults = browser.executeScript("""
+                const edge = (selector, side) => document.querySelector(selector)?.getBoundingClientRect()[side];
+                const faults = [...document.querySelectorAll('html, .top, .sections, main, aside, td, .badge')]
+                    .filter((each) => each.scrollWidth > each.clientWidth + 1)
+                    .map((each) => each.tagName + ' overflows');
+                if (edge('table', 'right') > edge('aside', 'left')) faults.push('the drawer covers the table');
+                return faults.join();
+                """);
+        assertThat(faults).as(page).isEqualTo("");
+    }
+
+    @Test
+    void unknownLagIsNeitherPrintedNorDrawnAsZero() {
+        resize(1280, 720, "light");
+        show("section=MEMBERS&item=member+1");
+        // All members have as many samples as this one.
+        awaitElement(".chart");
+
+        show("section=MEMBERS&item=member+3");
+        awaitElement("aside[aria-label='member 3']");
+
+        assertThat(browser.findElements(By.cssSelector(".chart"))).isEmpty();
+        assertThat(browser.findElement(By.cssSelector("tr.selected")).getText()).contains("unknown", "quorate-3.");
+        assertThat(text()).contains("shop-eu", "The quorum survives no more failures.");
+    }
+
     @Test
     void troubleOfABusyShopIsShown() throws Exception {
         try (BusyShop shop = new BusyShop(ensemble.backend())) {
@@ -222,18 +288,18 @@ final class InspectorPageTest {
             await().atMost(WAIT_LIMIT)
                     .ignoreException(StaleElementReferenceException.class)
                     .until(() -> hasChart(40) && text().contains("deliveries"));
-            look("breakers", 1360, 640, "dark");
+            look("breakers", 1360, 720, "dark");
             resize(390, 640, "light");
             show("section=JOB");
             await().atMost(WAIT_LIMIT).until(() -> text().contains("the supplier does not answer"));
-            // Jobs, circuit breakers and configurations need attention.
+            // Jobs, task queues, circuit breakers, configurations and members need attention.
             await().atMost(WAIT_LIMIT)
                     .until(() ->
-                            browser.findElements(By.cssSelector(".problems")).size() == 3);
+                            browser.findElements(By.cssSelector(".problems")).size() == 5);
             look("phone", 390, 640, "light");
             show("section=CONFIG&item=shop%2Flimits");
             await().atMost(WAIT_LIMIT).until(() -> text().contains("limit: the value is not an int"));
-            look("configurations", 1360, 640, "light");
+            look("configurations", 1360, 720, "light");
         }
     }
 
@@ -242,7 +308,7 @@ final class InspectorPageTest {
      * second.
      */
     private boolean hasChart(int secondsOfDocumentation) {
-        List<WebElement> charts = browser.findElements(By.cssSelector(".chart polyline"));
+        List<WebElement> charts = browser.findElements(By.cssSelector(".chart polyline:last-child"));
         int least = System.getProperty("screenshots") == null ? 2 : secondsOfDocumentation;
         return !charts.isEmpty()
                 && String.valueOf(charts.get(0).getDomAttribute("points")).split(" ", -1).length >= least;

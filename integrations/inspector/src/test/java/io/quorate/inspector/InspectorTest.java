@@ -8,12 +8,18 @@ import io.quorate.Bytes;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.Quorate;
 import io.quorate.config.ConfigUpdate;
+import io.quorate.discovery.Endpoint;
+import io.quorate.discovery.ServiceRegistration;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
 import io.quorate.lease.LockLease;
+import io.quorate.queue.TaskLease;
+import io.quorate.queue.TaskQueue;
 import io.quorate.shard.ShardOwner;
 import io.quorate.spi.Backend;
+import io.quorate.spi.BackendView;
+import io.quorate.spi.BackendView.Role;
 import io.quorate.spi.Session;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -30,6 +36,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -327,6 +334,121 @@ final class InspectorTest {
                 .isEqualTo("ana");
     }
 
+    @Test
+    void instancesOfAServiceAreShown() throws Exception {
+        ServiceRegistration registration = ServiceRegistration.builder("shop/api", new Endpoint("10.0.0.7", 8443))
+                .zone("west")
+                .drainTime(Duration.ZERO)
+                .start(ana);
+        await().atMost(WAIT_LIMIT).until(() -> problemOf("SERVICE").equals("none"));
+        assertThat(ask("rows?section=SERVICE&item=shop/api")
+                        .at("/item/instances/0")
+                        .toString())
+                .contains("10.0.0.7:8443", "west");
+
+        registration.close();
+
+        await().atMost(WAIT_LIMIT).until(() -> problemOf("SERVICE").equals("no row"));
+    }
+
+    @Test
+    void tasksAreShownWithoutTheirPayloads() throws Exception {
+        TaskQueue queue = TaskQueue.builder("mail/out").maxDeliveries(1).build(ana);
+        for (int i = 0; i < 4; i++) {
+            queue.put(Bytes.utf8("hunter2"));
+        }
+        queue.take(WAIT_LIMIT).close();
+        TaskLease taken = queue.take(WAIT_LIMIT);
+        await().atMost(WAIT_LIMIT).until(() -> problemOf("TASK_QUEUE").equals("1 set aside"));
+
+        JsonNode item = ask("rows?section=TASK_QUEUE&item=mail/out").get("item");
+        assertThat(item.get("waiting").asInt()).isEqualTo(2);
+        assertThat(item.get("oldest").asLong())
+                .isEqualTo(queue.view().waiting().get(0).since().toEpochMilli());
+        assertThat(item.at("/takenTasks/0/consumer").asString()).isEqualTo("ana");
+        assertThat(item.get("consumers").asInt()).isEqualTo(1);
+        assertThat(item.toString()).doesNotContain("hunter2");
+
+        taken.done();
+        await().atMost(WAIT_LIMIT)
+                .until(() -> ask("rows?section=TASK_QUEUE").at("/rows/0/taken").asInt() == 0);
+    }
+
+    private static JsonNode membersOf(Backend backend) throws InterruptedException {
+        try (Quorate client = Quorate.builder().openLazily(backend);
+                StateCache stateCache = new StateCache(client)) {
+            return JsonMapper.shared()
+                    .valueToTree(new PageQueries(client, stateCache, false).answer(Map.of("section", "MEMBERS")));
+        }
+    }
+
+    @Test
+    void quorumThatSurvivesNoFailureNeedsAttention() throws Exception {
+        JsonNode page = membersOf(new DescribedBackend(ensemble.backend(), DescribedBackend.degraded()));
+
+        assertThat(page.get("problem").asString()).contains("no more failures");
+        assertThat(page.at("/matches/MEMBERS/problems").asInt())
+                .as("the quorum, the alert and the failed voter")
+                .isEqualTo(3);
+    }
+
+    @Test
+    void clusterScaledDownToOneVoterNeedsNoAttention() throws Exception {
+        BackendView view = DescribedBackend.cluster(
+                0,
+                DescribedBackend.member(1, Role.LEADER, true, Optional.empty()),
+                DescribedBackend.member(2, Role.UNREACHABLE, false, Optional.empty()));
+
+        JsonNode page = membersOf(new DescribedBackend(ensemble.backend(), view));
+
+        assertThat(page.at("/matches/MEMBERS/problems").asInt()).isZero();
+    }
+
+    @Test
+    void membersAreShownWithoutAQuorumOrASession() throws Exception {
+        try (EmbeddedEnsemble three = EmbeddedEnsemble.inMemory(3).start()) {
+            three.kill(1);
+            three.kill(2);
+            await().atMost(WAIT_LIMIT)
+                    .until(() -> !three.backend().describe().join().available());
+
+            JsonNode page = membersOf(three.backend());
+
+            assertThat(page.get("total").asInt()).isEqualTo(3);
+            assertThat(page.get("problem").asString()).contains("no writes");
+            assertThat(page.get("ageMillis").asLong()).isZero();
+        }
+    }
+
+    @Test
+    void onlyLoopbackNamesAreAcceptedWithAnyPort() {
+        try (StateCache stateCache = new StateCache(ana)) {
+            Site site = new Site(ana, stateCache, true);
+            for (String host : List.of("localhost:9999", "LOCALHOST", "127.0.0.1:1", "[::1]:9999")) {
+                assertThat(status(site, "GET", "/", host)).isEqualTo(200);
+                assertThat(status(site, "POST", "/api/act", host)).isEqualTo(200);
+                // A browser lets another origin send the token only if this preflight succeeds.
+                assertThat(status(site, "OPTIONS", "/api/act", host)).isEqualTo(404);
+            }
+            for (String host :
+                    List.of("localhost.evil.example", "evil.localhost:1", "127.0.0.1.example", "127a0.0.1", "")) {
+                assertThat(status(site, "GET", "/", host)).isEqualTo(421);
+                assertThat(status(site, "POST", "/api/act", host)).isEqualTo(421);
+            }
+        }
+    }
+
+    private static int status(Site site, String method, String path, String host) {
+        Bytes order = Bytes.of(JsonMapper.shared()
+                .writeValueAsBytes(Map.of("action", "open", "name", "mail", "reason", "test", "confirmed", "mail")));
+        return site.answer(new Site.Request(
+                        method,
+                        URI.create(path),
+                        name -> name.equals("Host") ? Optional.of(host) : site.token(),
+                        order))
+                .status();
+    }
+
     /** A page asks every second. The watches keep the answers current. */
     @Test
     void openPageAsksNothingOfTheBackend() throws Exception {
@@ -339,7 +461,8 @@ final class InspectorTest {
         try (Quorate client = Quorate.open(backend);
                 StateCache stateCache = new StateCache(client)) {
             PageQueries facts = new PageQueries(client, stateCache, false);
-            List<String> sections = List.of("LOCK", "JOB", "SHARDS", "GROUP", "CIRCUIT_BREAKER", "CONFIG", "MEMBERS");
+            List<String> sections = List.of(
+                    "LOCK", "JOB", "SHARDS", "GROUP", "SERVICE", "TASK_QUEUE", "CIRCUIT_BREAKER", "CONFIG", "MEMBERS");
             for (String section : sections) {
                 facts.answer(Map.of("section", section, "item", "shop"));
             }
@@ -427,9 +550,8 @@ final class InspectorTest {
     void requestsOfOtherSitesAreRefused() throws Exception {
         URI other = URI.create(inspector.uri().toString().replace("localhost", "127.0.0.2"));
         assertThat(Site.class.getResource("index.html")).isNotNull();
-        Site site = new Site(ana, new StateCache(ana), 1234, false);
-        assertThat(site.answer(new Site.Request(
-                                "GET", other, name -> java.util.Optional.of("evil.example:1234"), Bytes.EMPTY))
+        Site site = new Site(ana, new StateCache(ana), false);
+        assertThat(site.answer(new Site.Request("GET", other, name -> Optional.of("evil.example:1234"), Bytes.EMPTY))
                         .status())
                 .isEqualTo(421);
         assertThat(get("").headers().firstValue("Content-Security-Policy").orElse(""))

@@ -3,20 +3,21 @@ package io.quorate.micrometer;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.quorate.embedded.AlertKind;
 import io.quorate.embedded.EnsembleMember;
 import io.quorate.spi.BackendView;
-import java.util.Map;
+import java.util.Locale;
+import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 
 /**
  * Shows a member of an embedded ensemble in Micrometer registries. Needs {@code quorate-backend-embedded}, which this
  * module does not bring.
  *
- * <p>The tag {@code member} has the names of {@link EnsembleMember#describe()}, such as {@code member-1}.
+ * <p>The tag {@code member} has the name of this member in {@link EnsembleMember#describe()}, such as {@code member-1}.
  */
 public final class MemberMetrics implements MeterBinder {
-
-    private static final String PREFIX = "member-";
 
     private final EnsembleMember member;
 
@@ -27,55 +28,72 @@ public final class MemberMetrics implements MeterBinder {
 
     @Override
     public void bindTo(MeterRegistry registry) {
-        String own = PREFIX + member.metrics().getId();
-        register(
-                registry,
-                "quorate.member.disk.slow",
-                "Slow fsyncs since the start",
-                own,
-                shown -> shown.metrics().getDiskSlowForces());
-        register(
-                registry,
-                "quorate.member.pending.bytes",
-                "Bytes that wait to be sent to other members",
-                own,
-                shown -> shown.metrics().getPendingBytes());
-        register(
-                registry,
-                "quorate.member.backup.age.seconds",
-                "Age of the newest scheduled backup",
-                own,
-                shown -> shown.metrics().getBackupAgeSeconds() < 0
-                        ? Double.NaN
-                        : shown.metrics().getBackupAgeSeconds());
-        for (BackendView.Member other : member.describe().members()) {
-            if (!other.name().equals(own)) {
-                register(
-                        registry,
-                        "quorate.member.behind",
-                        "Records that a member has not acknowledged, as the leader sees it",
-                        other.name(),
-                        shown -> behind(shown, other.name()));
-            }
+        Stream.of(
+                        gauge("ready", "1 while the member is ready", shown -> shown.isReady() ? 1 : 0),
+                        gauge(
+                                "has.leader",
+                                "1 while the member is part of a quorum",
+                                shown -> shown.describe().available() ? 1 : 0),
+                        gauge(
+                                "failures.tolerated",
+                                "Voters that may still fail",
+                                shown -> shown.metrics().getFailuresTolerated()),
+                        gauge(
+                                "behind",
+                                "Records of the leader that the member has not acknowledged",
+                                MemberMetrics::behind),
+                        gauge(
+                                "disk.slow",
+                                "Slow fsyncs since the start",
+                                shown -> shown.metrics().getDiskSlowForces()),
+                        gauge(
+                                "pending.bytes",
+                                "Bytes that wait to be sent to other members",
+                                shown -> shown.metrics().getPendingBytes()),
+                        gauge("backup.age.seconds", "Age of the newest scheduled backup", MemberMetrics::backupAge),
+                        alert("halted", shown -> shown.status().failure().isPresent()),
+                        alert("voter_unreachable", MemberMetrics::missesAVoter))
+                .forEach(gauge -> gauge.register(registry));
+        for (AlertKind kind : AlertKind.values()) {
+            alert(
+                            kind.name().toLowerCase(Locale.ROOT),
+                            shown -> shown.status().alerts().containsKey(kind))
+                    .register(registry);
         }
     }
 
-    private void register(
-            MeterRegistry registry,
-            String name,
-            String description,
-            String of,
-            ToDoubleFunction<EnsembleMember> value) {
-        Gauge.builder(name, member, value)
+    private Gauge.Builder<EnsembleMember> gauge(
+            String name, String description, ToDoubleFunction<EnsembleMember> value) {
+        return Gauge.builder("quorate.member." + name, member, value)
                 .description(description)
-                .tag("member", of)
-                .register(registry);
+                .tag("member", nameOf(member));
     }
 
-    /** Only the leader knows, and only of members that are connected to it. */
-    private static double behind(EnsembleMember member, String other) {
-        Map<Integer, Long> behind = member.metrics().getBehind();
-        Long records = behind.get(Integer.valueOf(other.substring(PREFIX.length())));
-        return records == null ? Double.NaN : records;
+    private Gauge.Builder<EnsembleMember> alert(String kind, Predicate<EnsembleMember> isRaised) {
+        return gauge("alert", "1 while the member has an alert of this kind", shown -> isRaised.test(shown) ? 1 : 0)
+                .tag("kind", kind);
+    }
+
+    private static String nameOf(EnsembleMember member) {
+        return "member-" + member.metrics().getId();
+    }
+
+    private static boolean missesAVoter(EnsembleMember member) {
+        return member.describe().members().stream()
+                .anyMatch(other -> other.voter() && other.role() == BackendView.Role.UNREACHABLE);
+    }
+
+    private static double behind(EnsembleMember member) {
+        return member.describe().members().stream()
+                .filter(row -> row.name().equals(nameOf(member)))
+                .flatMapToLong(row -> row.behind().stream())
+                .asDoubleStream()
+                .findFirst()
+                .orElse(Double.NaN);
+    }
+
+    private static double backupAge(EnsembleMember member) {
+        long seconds = member.metrics().getBackupAgeSeconds();
+        return seconds < 0 ? Double.NaN : seconds;
     }
 }

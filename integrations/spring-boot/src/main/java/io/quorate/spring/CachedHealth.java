@@ -65,12 +65,12 @@ final class CachedHealth {
     private Report ask() {
         try {
             BackendView view = quorate.admin().describe().get(LIMIT_SECONDS, TimeUnit.SECONDS);
-            Map<String, String> members = new LinkedHashMap<>();
-            view.members()
-                    .forEach(member ->
-                            members.put(member.name(), member.role().name().toLowerCase(Locale.ROOT)));
+            Map<String, Object> members = new LinkedHashMap<>();
+            view.members().forEach(member -> members.put(member.name(), details(member)));
             Map<String, Object> details = new LinkedHashMap<>();
             details.put("backend", view.kind());
+            view.cluster().ifPresent(name -> details.put("cluster", name));
+            view.failuresTolerated().ifPresent(count -> details.put("failuresTolerated", count));
             details.put("members", members);
             extras.forEach(extra -> details.putAll(extra.get()));
             Optional<String> refusal = view.available() ? refusal() : Optional.empty();
@@ -84,6 +84,15 @@ final class CachedHealth {
             Thread.currentThread().interrupt();
             return report(false, Map.of("error", "interrupted"));
         }
+    }
+
+    private static Map<String, Object> details(BackendView.Member member) {
+        Map<String, Object> details = new LinkedHashMap<>();
+        member.address().ifPresent(address -> details.put("address", address));
+        details.put("role", member.role().name().toLowerCase(Locale.ROOT));
+        member.behind().ifPresent(behind -> details.put("behind", behind));
+        member.alert().ifPresent(alert -> details.put("alert", alert));
+        return details;
     }
 
     /** Returns why a backend that serves refuses this client's namespace. */

@@ -1,5 +1,6 @@
 package io.quorate.spring;
 
+import io.quorate.embedded.DataDirectoryException;
 import io.quorate.embedded.EnsembleMember;
 import io.quorate.embedded.MemberOptions;
 import io.quorate.spi.Backend;
@@ -9,32 +10,33 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Objects;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 
 /** Runs a member of an embedded quorum in this instance, and connects the client to it. */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(EnsembleMember.class)
-@ConditionalOnProperty("quorate.member.config")
+@Conditional(MemberSettings.class)
 @ConditionalOnMissingBean(Backend.class)
 class MemberConfiguration {
 
     @Bean(destroyMethod = "stop")
     @ConditionalOnMissingBean
-    EnsembleMember quorateMember(QuorateProperties properties) throws InterruptedException {
-        Path config = Objects.requireNonNull(properties.member().config());
+    EnsembleMember quorateMember(QuorateProperties properties, Environment environment) throws InterruptedException {
+
         EnsembleMember member;
         try {
-            member = EnsembleMember.of(MemberOptions.load(config)).start();
+            member = EnsembleMember.of(MemberOptions.from(MemberSettings.of(environment)))
+                    .start();
         } catch (IOException | RuntimeException e) {
             throw new StartException(
-                    "The member of the embedded quorum cannot start: " + e.getMessage(),
-                    "Correct the file " + config + ", which quorate.member.config names.",
-                    e);
+                    "The member of the embedded quorum cannot start: " + e.getMessage(), advice(properties, e), e);
         }
         if (properties.start() == Start.WAIT
                 && !member.awaitServing(properties.member().startTimeout())) {
@@ -49,6 +51,22 @@ class MemberConfiguration {
         return member;
     }
 
+    private static String advice(QuorateProperties properties, Exception failure) {
+        Path config = properties.member().config();
+        if (config != null) {
+            return "Correct the file " + config + ", which quorate.member.config names.";
+        }
+        return failure instanceof DataDirectoryException
+                ? "Do what the description says, or correct quorate.member.directory."
+                : "Correct that setting. It is a property below quorate.member, or a variable QUORATE_MEMBER_*.";
+    }
+
+    @Bean
+    @ConditionalOnMissingBean(ApplicationAvailability.class)
+    MemberAvailability quorateAvailability(ObjectProvider<EnsembleMember> member) {
+        return new MemberAvailability(member::getObject);
+    }
+
     @Bean(destroyMethod = "close")
     Backend quorateBackend(EnsembleMember member) {
         return member.backend();
@@ -58,6 +76,7 @@ class MemberConfiguration {
     CachedHealth.Details quorateMemberHealth(EnsembleMember member) {
         return () -> {
             Map<String, Object> details = new LinkedHashMap<>();
+            details.put("ready", member.isReady());
             long age = member.metrics().getBackupAgeSeconds();
             details.put(
                     "backupAge", age < 0 ? "no backup" : Duration.ofSeconds(age).toString());

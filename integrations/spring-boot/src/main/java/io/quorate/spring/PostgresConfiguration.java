@@ -6,7 +6,6 @@ import io.quorate.postgres.PostgresBackend;
 import io.quorate.postgres.PostgresFence;
 import io.quorate.postgres.PostgresOptions;
 import io.quorate.spi.Backend;
-import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -90,9 +89,8 @@ class PostgresConfiguration {
     static final class NoOtherBackend implements Condition {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-            return Stream.of("quorate.uri", "quorate.member.config")
-                    .map(context.getEnvironment()::getProperty)
-                    .noneMatch(StringUtils::hasText);
+            return !StringUtils.hasText(context.getEnvironment().getProperty("quorate.uri"))
+                    && MemberSettings.anyName(context.getEnvironment()).isEmpty();
         }
     }
 }

@@ -15,6 +15,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -32,6 +33,7 @@ import org.springframework.core.env.Environment;
  * the backend, and at last the member of an embedded quorum.
  */
 @AutoConfiguration(
+        before = ApplicationAvailabilityAutoConfiguration.class,
         afterName = {
             "org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration",
             "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration",
@@ -56,10 +58,11 @@ public final class QuorateAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean({QuorateConnectionDetails.class, Backend.class})
-    QuorateConnectionDetails quorateConnectionDetails(QuorateProperties properties) {
-        if (properties.member().config() != null) {
+    QuorateConnectionDetails quorateConnectionDetails(QuorateProperties properties, Environment environment) {
+        Optional<String> ofMember = MemberSettings.anyName(environment);
+        if (ofMember.isPresent()) {
             throw new StartException(
-                    "quorate.member.config is set, but the class path has no embedded quorum.",
+                    ofMember.get() + " is set, but the class path has no embedded quorum.",
                     "Add the dependency io.quorate:quorate-backend-embedded.",
                     null);
         }
@@ -68,7 +71,7 @@ public final class QuorateAutoConfiguration {
             throw new StartException(
                     "Quorate does not know its backend: the property quorate.uri is missing.",
                     "To use the application's PostgreSQL, add io.quorate:quorate-backend-postgres and define one DataSource, or mark one as primary."
-                            + " Otherwise set quorate.uri, for example to zookeeper://host1:2181,host2:2181/shop, or set quorate.member.config if the instances of this application"
+                            + " Otherwise set quorate.uri, for example to zookeeper://host1:2181,host2:2181/shop, or set quorate.member.addresses if the instances of this application"
                             + " are their own quorum. For a single instance and for tests, quorate.uri=embedded: is enough."
                             + " To switch Quorate off, set quorate.enabled=false.",
                     null);
@@ -145,10 +148,13 @@ public final class QuorateAutoConfiguration {
         return new AnnotatedMethods();
     }
 
-    /** Creates beans with annotated methods at the start, even if {@code spring.main.lazy-initialization} is set. */
+    /**
+     * Creates the client and the beans with annotated methods at the start, even if
+     * {@code spring.main.lazy-initialization} is set.
+     */
     @Bean
     static LazyInitializationExcludeFilter quorateAnnotatedBeans() {
-        return (beanName, definition, type) -> AnnotatedMethods.isIn(type);
+        return (beanName, definition, type) -> type == Quorate.class || AnnotatedMethods.isIn(type);
     }
 
     @Bean

@@ -37,9 +37,9 @@ record QuorateProperties(
         @DefaultValue("5s") Duration leaderOnlyGrace) {
 
     /**
-     * The member of an embedded quorum.
+     * The member of an embedded quorum. {@link MemberSettings} has its other properties.
      *
-     * @param config Properties file of the member. It replaces quorate.uri.
+     * @param config Properties file of the member. The other properties of the member take precedence.
      * @param startTimeout Time that the start of the application waits for a quorum of members.
      */
     record Member(@Nullable Path config, @DefaultValue("5m") Duration startTimeout) {}

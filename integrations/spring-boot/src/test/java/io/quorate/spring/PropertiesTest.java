@@ -1,7 +1,9 @@
 package io.quorate.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.quorate.embedded.MemberOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +19,7 @@ final class PropertiesTest {
 
     private static final Path METADATA = Path.of("target/classes/META-INF/spring-configuration-metadata.json");
     private static final Path GUIDE = Path.of("../../docs/guide/spring-boot.md");
+    private static final String MEMBER = "quorate.member.";
     private static final Pattern ROW = Pattern.compile("(?m)^\\| `([a-z.-]+)` \\| (?:`([^`]+)`|–) \\|");
 
     @Test
@@ -25,7 +28,27 @@ final class PropertiesTest {
         ROW.matcher(Files.readString(GUIDE))
                 .results()
                 .forEach(row -> documented.put(row.group(1), String.valueOf(row.group(2))));
-        assertThat(documented).isEqualTo(described());
+        Map<String, String> described = described();
+        // The page about operations has the other settings of a member.
+        described.keySet().removeIf(name -> name.startsWith(MEMBER) && !documented.containsKey(name));
+        assertThat(documented).isEqualTo(described);
+    }
+
+    @Test
+    void everySettingOfAMemberHasMetadataAndIsDocumented() throws IOException {
+        String refusal = String.valueOf(catchThrowable(() -> MemberOptions.from(Map.of(MEMBER + "unknown", ""))));
+        List<String> keys = List.of(refusal.replaceAll(".*\\[|]", "").split(", "));
+        List<String> described = described().keySet().stream()
+                .filter(name -> name.startsWith(MEMBER) && !name.endsWith(".config"))
+                .map(name -> name.substring(MEMBER.length()).replace('-', '.'))
+                .toList();
+
+        assertThat(keys.stream().map(key -> key.equals("member") ? "id" : key.replace(".ID", "")))
+                .containsExactlyInAnyOrderElementsOf(described);
+        assertThat(Files.readString(GUIDE.resolveSibling("../operations.md")))
+                .contains(keys.stream()
+                        .map(key -> "`" + key.replace("ID", "1") + "`")
+                        .toList());
     }
 
     /** Returns the defaults by property, as editors show them. */

@@ -35,6 +35,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggerConfiguration;
@@ -126,6 +129,8 @@ final class QuorateAutoConfigurationTest {
             quorate.uri=etcd://localhost   | no backend for the scheme 'etcd'  | Correct quorate.uri
             quorate.uri=localhost:2181     | begins with a scheme              | Correct quorate.uri
             quorate.member.config=none.txt | none.txt                          | quorate.member.config
+            quorate.member.adresses=a      | [quorate.member.adresses]         | Correct that setting
+            quorate.member.directory=data  | quorate.member.addresses is miss  | Correct that setting
             """)
     void failedStartSaysWhatToDo(String property, String problem, String advice) {
         application.withPropertyValues(property).run(context -> {
@@ -328,6 +333,29 @@ final class QuorateAutoConfigurationTest {
                     assertThat(context.getBean(EnsembleMember.class).leader()).isEqualTo(1);
                     assertThat(context.getBean(Quorate.class).lock("a").tryAcquire())
                             .isPresent();
+                });
+    }
+
+    @Test
+    void applicationIsReadyOnlyWhileItsMemberIs(@TempDir Path volume) throws IOException {
+        Path key = Files.writeString(Files.createTempFile(volume, "cluster", ".key"), "5a".repeat(32));
+        application
+                .withPropertyValues(
+                        "volume=" + volume,
+                        "quorate.member.addresses=127.0.0.1:{ordinal}",
+                        "quorate.member.cluster=shop",
+                        "quorate.member.ordinal=0",
+                        "quorate.member.voters=1",
+                        "quorate.member.directory=${volume}/data",
+                        "quorate.member.key-file=" + key)
+                .run(context -> {
+                    ApplicationAvailability availability = context.getBean(ApplicationAvailability.class);
+                    AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
+                    await().until(() -> availability.getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC);
+
+                    context.getBean(EnsembleMember.class).stop();
+
+                    assertThat(availability.getReadinessState()).isEqualTo(ReadinessState.REFUSING_TRAFFIC);
                 });
     }
 }

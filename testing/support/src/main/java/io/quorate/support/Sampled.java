@@ -11,8 +11,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Marks a class that repeats contracts on a further backend in real time. The gate runs an eighth of its tests for each
- * commit, and the commit's seed decides which.
+ * Marks a class that repeats contracts on a further backend in real time, or that plays long scenarios with real
+ * servers. The gate runs an eighth of its tests for each commit, and the commit's seed decides which.
  *
  * <p>The gate sets {@code QUORATE_SAMPLE} for that. Without this variable, all tests run.
  */

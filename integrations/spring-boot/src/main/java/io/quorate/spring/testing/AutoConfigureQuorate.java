@@ -11,8 +11,7 @@ import org.springframework.test.context.ContextCustomizerFactories;
 
 /**
  * Connects the application of a {@code @SpringBootTest} to a quorum of three members in memory. The properties
- * {@code quorate.uri} and {@code quorate.member.config} have no effect then. Needs the artifact
- * {@code quorate-testing}.
+ * {@code quorate.uri} and {@code quorate.member.*} have no effect then. Needs the artifact {@code quorate-testing}.
  *
  * <p>Test methods may have a parameter of type {@link io.quorate.embedded.testing.Faults}. All faults are healed after
  * each test. The quorum lives as long as the application context, which Spring keeps for other test classes with the

@@ -1,0 +1,128 @@
+package io.quorate.embedded;
+
+import io.quorate.embedded.member.Lifecycle;
+import io.quorate.embedded.member.Member;
+import io.quorate.embedded.transport.CommandCalls;
+import io.quorate.embedded.transport.TcpNetwork;
+import io.quorate.embedded.zab.MemberChange;
+import io.quorate.embedded.zab.MemberList;
+import io.quorate.internal.EscapingLogger;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+
+/**
+ * Lets the observers of an {@link AddressPattern} come and go. A member beyond the voters asks to be added for as long
+ * as it does not serve. The leader removes an observer that stays away. Neither can change the quorum.
+ *
+ * <p>Confined to the member's loop, except for the thread that asks the voters.
+ */
+final class AutomaticObservers {
+
+    private static final Logger log = EscapingLogger.of(EnsembleMember.class);
+
+    private static final int ROUNDS_UNTIL_ALERT = 10;
+
+    private final int self;
+    private final AddressPattern pattern;
+    private final long timeoutRounds;
+
+    /** At the leader, the number of rounds for which each observer has been away. A round is an election timeout. */
+    private final Map<Integer, Long> absences = new HashMap<>();
+
+    private long ticks;
+    private final AtomicInteger acceptedInVain = new AtomicInteger();
+    private volatile Optional<String> refusal = Optional.empty();
+
+    AutomaticObservers(MemberOptions config, AddressPattern pattern) {
+        this.self = config.id();
+        this.pattern = pattern;
+        this.timeoutRounds = pattern.observerTimeout().dividedBy(config.electionTimeout());
+    }
+
+    /** Returns why no voter has accepted the last request of this member. */
+    Optional<String> refusal() {
+        return refusal;
+    }
+
+    /** Returns an alert if the voters have a leader and list this member, which still does not serve. */
+    Optional<String> alert() {
+        return acceptedInVain.get() < ROUNDS_UNTIL_ALERT
+                ? Optional.empty()
+                : Optional.of("member " + self
+                        + " is on the list of members, but does not follow the leader yet. If its directory is from a"
+                        + " former cluster with this name, move that away. Otherwise look at the leader's log");
+    }
+
+    void tick(Member member, TcpNetwork network) {
+        if (member.isServing()) {
+            acceptedInVain.set(0);
+        }
+        if (member.lifecycle() != Lifecycle.RUNNING || ticks++ % Host.TICKS_PER_ELECTION != 0) {
+            return;
+        }
+        if (member.isServing() && member.leader() == self) {
+            removeAbsent(member);
+        } else {
+            absences.clear();
+        }
+        if (self > pattern.voters() && !member.isServing()) {
+            try {
+                network.sendCommands(this::askVoters);
+            } catch (IllegalStateException e) {
+                refusal = Optional.of(String.valueOf(e.getMessage()));
+            }
+        }
+    }
+
+    private void askVoters(CommandCalls calls) {
+        List<String> reasons = new ArrayList<>();
+        for (int voter = 1; voter <= pattern.voters(); voter++) {
+            try {
+                String answer = calls.ask(voter, MemberCommands.JOIN, MemberCommands.JOIN_TIMEOUT);
+                if (answer.isEmpty()) {
+                    acceptedInVain.incrementAndGet();
+                    refusal = Optional.empty();
+                    return;
+                }
+                reasons.add("member " + voter + ": " + answer);
+            } catch (IOException e) {
+                reasons.add("member " + voter + ": " + e.getMessage());
+            }
+        }
+        acceptedInVain.set(0);
+        refusal = Optional.of(String.join("; ", reasons));
+    }
+
+    private void removeAbsent(Member leader) {
+        MemberList members = leader.members();
+        Set<Integer> connected = leader.connected();
+        List<Integer> absent = members.members().keySet().stream()
+                .filter(id ->
+                        id > pattern.voters() && members.has(id, MemberList.Part.OBSERVER) && !connected.contains(id))
+                .toList();
+        absences.keySet().retainAll(absent);
+        absent.forEach(id -> absences.merge(id, 1L, Long::sum));
+        // The members change one at a time. After a refusal, the next round asks again.
+        absent.stream()
+                .filter(id -> absences.getOrDefault(id, 0L) > timeoutRounds)
+                .findFirst()
+                .ifPresent(id -> {
+                    log.debug(
+                            "member {} removes observer {}, which has been away for {}",
+                            self,
+                            id,
+                            pattern.observerTimeout());
+                    leader.requireServing()
+                            .changeMembers(
+                                    new MemberChange(MemberChange.Kind.REMOVE, id, "", ""),
+                                    reason -> log.debug("member {} keeps observer {} for now: {}", self, id, reason));
+                });
+    }
+}

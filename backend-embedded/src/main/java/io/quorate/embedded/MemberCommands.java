@@ -1,0 +1,85 @@
+package io.quorate.embedded;
+
+import io.quorate.embedded.transport.TcpSettings;
+import io.quorate.embedded.zab.MemberChange;
+import io.quorate.spi.kit.ViewText;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Carries out the commands of a {@link RemoteMember} and of {@link AutomaticObservers}. The answer to a change is the
+ * reason of its failure, or an empty text. Thread-safe.
+ */
+record MemberCommands(MemberOptions config, MemberSupervisor supervisor, EnsembleChanges changes)
+        implements TcpSettings.Commands {
+
+    /** Asks for the {@link ViewText} of the ensemble. */
+    static final String DESCRIBE = "describe";
+
+    /** Asks to add the caller as an observer, unless it is a member. */
+    static final String JOIN = "join";
+
+    static final Duration JOIN_TIMEOUT = Duration.ofSeconds(3);
+
+    /** The words of a change: action, id, address, timeout, and perhaps an identity, which may contain spaces. */
+    private static final int WORDS = 5;
+
+    @Override
+    public String perform(String command, int member, String caller) {
+        try {
+            if (command.equals(JOIN)) {
+                return join(member, caller);
+            } else if (command.equals(DESCRIBE) && (member == config.id() || isMember(member))) {
+                return String.join("\n", ViewText.format(supervisor.describe()));
+            } else if (!isMember(member)) {
+                changes.log().warn("member {} refused {}: that is not a member", config.id(), caller);
+                return "member " + member
+                        + " is not on the ensemble's list of members: use the configuration of one that is";
+            }
+            change(command.split(" ", WORDS), caller);
+            return "";
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return "member " + config.id() + " stops";
+        } catch (RuntimeException e) {
+            return String.valueOf(e.getMessage());
+        }
+    }
+
+    private boolean isMember(int id) {
+        return supervisor.known().members().members().containsKey(id);
+    }
+
+    private String join(int member, String caller) throws InterruptedException {
+        if (!supervisor.isServing()) {
+            return "it has no leader";
+        } else if (isMember(member)) {
+            return "";
+        } else if (!config.invited().containsKey(member)) {
+            return "its settings do not let member " + member + " join: give all members the same addresses and voters";
+        }
+        changes.await(
+                changes.join(member, config.pattern().orElseThrow(), caller), JOIN_TIMEOUT, "it is not recorded yet");
+        return "";
+    }
+
+    private void change(String[] words, String caller) throws InterruptedException {
+        if (words.length < WORDS - 1) {
+            throw unknown(words[0]);
+        }
+        String identity = words.length == WORDS ? words[WORDS - 1] : "";
+        int id = Integer.parseInt(words[1]);
+        Duration timeout = Duration.ofMillis(Long.parseLong(words[3]));
+        CompletableFuture<Void> change = switch (words[0]) {
+            case "add" -> changes.add(MemberChange.Kind.ADD, id, words[2], identity, caller);
+            case "observe" -> changes.add(MemberChange.Kind.OBSERVE, id, words[2], identity, caller);
+            case "remove" -> changes.remove(id, caller);
+            default -> throw unknown(words[0]);
+        };
+        changes.await(change, timeout, "the change of member " + id + " is not complete yet");
+    }
+
+    private static IllegalArgumentException unknown(String action) {
+        return new IllegalArgumentException("this release does not know the command " + action);
+    }
+}

@@ -1,0 +1,174 @@
+package io.quorate.cli;
+
+import static io.quorate.cli.QuorateCommand.FAILED;
+import static io.quorate.cli.TestBackends.run;
+import static io.quorate.cli.TestBackends.runWith;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.embedded.EnsembleMember;
+import io.quorate.embedded.MemberOptions;
+import io.quorate.embedded.MemberSecurity;
+import io.quorate.embedded.ZooKeeperPortOptions;
+import io.quorate.support.Thorough;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.KeyStore;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the command against real ports that demand a certificate or a password. */
+@Thorough
+final class CredentialsTest {
+
+    private static final String PASSWORD = "hunter2";
+
+    @TempDir
+    private static Path rsa = Path.of("set by JUnit");
+
+    @TempDir
+    private static Path ec = Path.of("set by JUnit");
+
+    @TempDir
+    private Path directory = Path.of("set by JUnit");
+
+    private final TestBackends backends = new TestBackends();
+
+    @BeforeAll
+    static void makeCertificates() throws Exception {
+        make(rsa, "RSA", 2048, 26);
+        make(ec, "EC", 256, 28);
+    }
+
+    /** Writes the files of cert-manager. A key in PKCS#1 or SEC 1 is the part of PKCS#8 after its header. */
+    private static void make(Path files, String algorithm, int bits, int headerBytes) throws Exception {
+        Path store = files.resolve("store.p12");
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
+        command.addAll(List.of("-genkeypair", "-keyalg", algorithm, "-keysize", Integer.toString(bits)));
+        command.addAll(List.of("-alias", "shop", "-dname", "CN=shop", "-ext", "san=ip:127.0.0.1,dns:shop"));
+        command.addAll(List.of("-keystore", store.toString(), "-storepass", PASSWORD));
+        assertThat(new ProcessBuilder(command).start().waitFor()).isZero();
+        KeyStore keys = KeyStore.getInstance(store.toFile(), PASSWORD.toCharArray());
+        byte[] key = keys.getKey("shop", PASSWORD.toCharArray()).getEncoded();
+        write(
+                files.resolve("tls.crt"),
+                "CERTIFICATE",
+                keys.getCertificate("shop").getEncoded());
+        write(files.resolve("tls.key"), algorithm + " PRIVATE KEY", Arrays.copyOfRange(key, headerBytes, key.length));
+        write(files.resolve("pkcs8.key"), "PRIVATE KEY", key);
+        Files.copy(files.resolve("tls.crt"), files.resolve("ca.crt"));
+    }
+
+    private static void write(Path file, String type, byte[] bytes) throws Exception {
+        String text = Base64.getMimeEncoder().encodeToString(bytes);
+        Files.writeString(file, "-----BEGIN " + type + "-----\n" + text + "\n-----END " + type + "-----\n");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+    }
+
+    /** Starts a member that accepts only its own certificate, and returns the URI of its TLS port. */
+    private String start(Path files) throws Exception {
+        MemberSecurity security = new MemberSecurity.MutualTls(
+                files.resolve("tls.crt"), files.resolve("pkcs8.key"), files.resolve("ca.crt"), Map.of(1, "shop"));
+        Path data = Files.createTempDirectory(directory, "member");
+        MemberOptions options = MemberOptions.builder("tls", 1, Map.of(1, "127.0.0.1:0"), data, security)
+                .bootstrap(true)
+                .zooKeeperTlsAddress("127.0.0.1:0")
+                .zooKeeperOptions(ZooKeeperPortOptions.builder()
+                        .trustedSubjects(List.of("CN=shop"))
+                        .build())
+                .build();
+        EnsembleMember member = backends.closeLater(EnsembleMember.of(options).start());
+        assertThat(member.awaitServing(Duration.ofMinutes(1))).isTrue();
+        return "zookeeper://" + member.zooKeeperAddress().orElseThrow();
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        backends.close();
+    }
+
+    @Test
+    void eachSideOfAMoveHasItsOwnCertificate() throws Exception {
+        String source = "--uri=" + start(rsa);
+        String target = start(ec);
+        Map<String, String> environment = Map.of("QUORATE_TLS_DIR", rsa.toString());
+        run(0, source, "config", "publish", "shop", "limit=20", "--tls-dir", rsa);
+
+        runWith(environment, 0, source, "move", "--to", target, "--to-tls-dir", ec, "--clients-stopped", "--yes");
+
+        assertThat(runWith(environment, 0, "--uri", target, "--tls-dir", ec, "config", "get", "shop", "limit"))
+                .contains("20");
+    }
+
+    @Test
+    void serverMustHaveATrustedCertificateForItsName() throws Exception {
+        String uri = "--uri=" + start(ec);
+        Map<String, String> files = Map.of(
+                "QUORATE_TLS_CERT", ec.resolve("tls.crt").toString(),
+                "QUORATE_TLS_KEY", ec.resolve("pkcs8.key").toString(),
+                "QUORATE_TLS_CA", ec.resolve("ca.crt").toString());
+        runWith(files, 0, uri, "tree", "/");
+
+        String impatient = uri + "?connectionTimeout=1s";
+        assertThat(runWith(files, FAILED, impatient, "who", "--tls-ca", rsa.resolve("ca.crt")))
+                .contains("handshake");
+        assertThat(runWith(files, FAILED, impatient.replace("127.0.0.1", "localhost"), "who"))
+                .contains("handshake");
+    }
+
+    @Test
+    void passwordComesFromAFileOrAVariable() throws Exception {
+        String uri = "--uri=" + backends.create(TestBackends.Kind.ZOOKEEPER);
+        Path file = Files.writeString(directory.resolve("digest"), "ana:a:" + PASSWORD + "\n");
+        run(0, uri, "--digest-file", file, "config", "publish", "shop", "limit=20");
+
+        assertThat(runWith(Map.of("QUORATE_DIGEST", "ana:a:" + PASSWORD), 0, uri, "config", "get", "shop"))
+                .contains("20");
+        assertThat(runWith(Map.of("QUORATE_DIGEST", "ben:" + PASSWORD), FAILED, uri, "config", "get", "shop"))
+                .doesNotContain(PASSWORD);
+    }
+
+    @Test
+    void optionsThatCannotWorkAreRefused() {
+        String uri = "--uri=zookeeper://127.0.0.1:1";
+        String postgres = "postgresql://app@127.0.0.1:1/shop";
+        assertThat(run(FAILED, "--uri", postgres, "who", "--tls-dir", ec)).contains("QUORATE_TLS_*", "sslmode");
+        assertThat(runWith(Map.of("QUORATE_TO_DIGEST", "a:b"), FAILED, uri, "move", "--to", postgres))
+                .contains("QUORATE_TO_DIGEST", "PGPASSWORD");
+        assertThat(run(FAILED, "serve", directory, "--tls-dir", ec)).contains("no effect on serve");
+        assertThat(run(FAILED, uri, "who", "--tls-cert", ec.resolve("tls.crt"))).contains("--tls-key");
+        assertThat(run(FAILED, uri, "who", "--tls-dir", directory)).contains("cannot read", "ca.crt");
+        assertThat(run(FAILED, uri, "who", "--tls-ca", ec.resolve("tls.key"))).contains("must contain certificates");
+        assertThat(run(FAILED, uri, "who", "--tls-dir", ec, "--tls-key", rsa.resolve("pkcs8.key")))
+                .contains("is not the key");
+    }
+
+    @Test
+    void misplacedSecretIsNotPrinted() {
+        String secret = "-----BEGIN " + PASSWORD;
+        for (String variable : List.of("QUORATE_DIGEST", "QUORATE_DIGEST_FILE", "QUORATE_TLS_KEY")) {
+            Map<String, String> environment = Map.of("QUORATE_TLS_DIR", ec.toString(), variable, secret);
+            assertThat(runWith(environment, FAILED, "--uri=zookeeper://127.0.0.1:1", "who"))
+                    .doesNotContain(PASSWORD);
+        }
+    }
+
+    @Test
+    void temporaryKeyStoreIsPrivateAndIsDeleted() throws Exception {
+        Path store;
+        try (ClientTls tls = ClientTls.mutual(ec.resolve("ca.crt"), ec.resolve("tls.crt"), ec.resolve("tls.key"))) {
+            store = Path.of(tls.properties().getOrDefault("zookeeper.ssl.keyStore.location", ""));
+            assertThat(Files.getPosixFilePermissions(store)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        }
+        assertThat(store).doesNotExist();
+    }
+}

@@ -1,0 +1,35 @@
+package io.quorate.spring;
+
+import io.quorate.embedded.EnsembleMember;
+import io.quorate.embedded.MemberStatus;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.availability.ApplicationAvailabilityBean;
+import org.springframework.boot.availability.AvailabilityState;
+import org.springframework.boot.availability.LivenessState;
+import org.springframework.boot.availability.ReadinessState;
+
+/**
+ * Lets the probes of Spring Boot consider the member. The application is ready only while its member is. It is broken
+ * only if the member has halted, because a restart does not repair a lost quorum.
+ */
+final class MemberAvailability extends ApplicationAvailabilityBean {
+
+    private final Supplier<EnsembleMember> member;
+
+    MemberAvailability(Supplier<EnsembleMember> member) {
+        this.member = member;
+    }
+
+    @Override
+    public <S extends AvailabilityState> @Nullable S getState(Class<S> type) {
+        S state = super.getState(type);
+        if (state == ReadinessState.ACCEPTING_TRAFFIC && !member.get().isReady()) {
+            return type.cast(ReadinessState.REFUSING_TRAFFIC);
+        }
+        if (state == LivenessState.CORRECT && member.get().status().condition() == MemberStatus.Condition.FAILED) {
+            return type.cast(LivenessState.BROKEN);
+        }
+        return state;
+    }
+}

@@ -1,0 +1,65 @@
+package io.quorate.samples.shop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fabric8.certmanager.api.model.v1.CertificateSpec;
+import io.fabric8.certmanager.api.model.v1.Issuer;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServiceSpec;
+import io.fabric8.kubernetes.api.model.apps.StatefulSetSpec;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+final class ManifestTest {
+
+    @Test
+    void partsOfTheManifestFitTogether() throws IOException {
+        Manifest manifest = Manifest.parse(Files.readString(Manifest.FILE));
+        StatefulSetSpec set = manifest.set().getSpec();
+        Map<String, String> labels = set.getTemplate().getMetadata().getLabels();
+        ServiceSpec headless =
+                manifest.named(Service.class, set.getServiceName()).getSpec();
+
+        assertThat(set.getPodManagementPolicy()).isEqualTo("Parallel");
+        assertThat(headless.getClusterIP()).isEqualTo("None");
+        assertThat(headless.getPublishNotReadyAddresses()).isTrue();
+        assertThat(set.getSelector().getMatchLabels()).isEqualTo(labels);
+        assertThat(manifest.all(Service.class))
+                .allMatch(service -> service.getSpec().getSelector().equals(labels));
+        assertThat(manifest.all(PodDisruptionBudget.class))
+                .singleElement()
+                .matches(budget -> budget.getSpec().getSelector().equals(set.getSelector()));
+
+        CertificateSpec members = manifest.certificateIn(manifest.secret().getSecretName());
+        Issuer issuer = manifest.named(Issuer.class, members.getIssuerRef().getName());
+        assertThat(members.getUsages()).contains("server auth", "client auth");
+        assertThat(manifest.certificateIn(issuer.getSpec().getCa().getSecretName())
+                        .getIsCA())
+                .isTrue();
+    }
+
+    @Test
+    void misspelledFieldIsRefused() throws IOException {
+        String text = Files.readString(Manifest.FILE).replace("fsGroup", "fsGruop");
+
+        assertThatThrownBy(() -> Manifest.parse(text)).hasMessageContaining("fsGruop");
+    }
+
+    @Test
+    void maintenancePodHasTheUserAndTheSettingsOfTheShop() throws IOException {
+        Manifest shop = Manifest.parse(Files.readString(Manifest.FILE));
+        PodSpec pod = Manifest.parse(Files.readString(Manifest.FILE.resolveSibling("maintenance.yaml")))
+                .named(Pod.class, "shop-maintenance")
+                .getSpec();
+
+        assertThat(pod.getSecurityContext()).isEqualTo(shop.pod().getSecurityContext());
+        assertThat(pod.getContainers().get(0).getEnv())
+                .containsAll(shop.container().getEnv().subList(0, 3));
+    }
+}
