@@ -132,7 +132,8 @@ public final class DataDirectoryException extends QuorateException {
 
     static DataDirectoryException lost(List<Integer> members, int size, int quorum) {
         String message = "members " + members + " of " + size + " lost their data, so that no " + quorum
-                + " members are left that can vouch for what was acknowledged; make a new cluster of the rest with quorate recover, restore a backup, or"
+                + " members are left that can vouch for what was acknowledged; make a new cluster of the rest"
+                + " with quorate recover, restore a backup, or"
                 + " start again in another one";
         return new DataDirectoryException(Reason.LOST, message, null);
     }

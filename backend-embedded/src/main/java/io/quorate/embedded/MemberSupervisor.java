@@ -177,9 +177,9 @@ final class MemberSupervisor extends Host.Supervisor {
                     AlertKind.NO_LEADER,
                     "waits for all other members, to begin a new cluster with them: "
                             + config.pattern()
-                                    .map(
-                                            pattern -> "run at least " + pattern.voters()
-                                                    + " replicas, with podManagementPolicy Parallel and publishNotReadyAddresses")
+                                    .map(pattern -> "run at least " + pattern.voters()
+                                            + " replicas, with podManagementPolicy Parallel"
+                                            + " and publishNotReadyAddresses")
                                     .orElse("start those that do not run, and set bootstrap=true for all"));
         }
         known = alone(status);

@@ -35,7 +35,8 @@ final class OwnName {
             if (nanos.getAsLong() - begun > config.startTimeout().toNanos()) {
                 throw new BackendUnavailableException(
                         "member " + config.id() + " cannot listen on " + own + ": after " + config.startTimeout()
-                                + ", the host name is unknown or leads to another machine. Correct the addresses or bind."
+                                + ", the host name is unknown or leads to another machine."
+                                + " Correct the addresses or bind."
                                 + " In Kubernetes, the headless service needs publishNotReadyAddresses",
                         null);
             }

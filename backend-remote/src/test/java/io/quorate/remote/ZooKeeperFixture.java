@@ -371,6 +371,12 @@ class ZooKeeperFixture implements BackendFixture {
         }
     }
 
+    /** A server counts a persistent watch for the data and for the children. */
+    @Override
+    public int watchesPerAbsoluteWatch(Session session) {
+        return session.unwrap(ZooKeeperSession.class).isPresent() ? 2 : 1;
+    }
+
     @Override
     public ServiceState audit() {
         Set<Long> sessions = servers.sessions();

@@ -149,8 +149,8 @@ public final class Backups {
         List<String> notes = new ArrayList<>();
         note.write(start + target.support.leapAfter(claim.revision(), now), now).ifPresent(notes::add);
         if (start > Generation.revisionAt(now.plus(HARMLESS_LEAD))) {
-            notes.add(
-                    "tokens are now ahead of the clock, so take a new backup and keep it. Older copies of volumes, and older backups in other directories, would let tokens fall");
+            notes.add("tokens are now ahead of the clock, so take a new backup and keep it."
+                    + " Older copies of volumes, and older backups in other directories, would let tokens fall");
         }
         restore.activate(claim);
         return new RestoreResult(entries, start, notes);

@@ -8,7 +8,8 @@ enum Refusal {
     PROOF(4, "has another cluster key: configure the same one everywhere"),
     CERTIFICATE(
             5,
-            "has a certificate that is not mapped to that member: check tls.member.ID or tls.identity, and that the member shows this"
+            "has a certificate that is not mapped to that member: check tls.member.ID or tls.identity,"
+                    + " and that the member shows this"
                     + " certificate at its address"),
     DUPLICATE(
             6,

@@ -17,7 +17,8 @@ import picocli.CommandLine.ParentCommand;
         description = "Moves all data to another backend. The old one then refuses clients, and names the new one.",
         footer = {
             "",
-            "Clients cannot work until they have the new URI. If the command is interrupted, run it again or cancel the move.",
+            "Clients cannot work until they have the new URI."
+                    + " If the command is interrupted, run it again or cancel the move.",
             "Example: quorate move --to postgresql://app@db.example/shop"
         })
 final class MoveCommand implements Callable<Integer> {

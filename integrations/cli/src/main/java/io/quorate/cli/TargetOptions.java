@@ -22,8 +22,8 @@ final class TargetOptions {
     @Option(
             names = "--longest-session-timeout",
             paramLabel = "TIME",
-            description =
-                    "The longest session timeout of all clients. The default is 60s, or more if the backend knows of more.")
+            description = "The longest session timeout of all clients. The default is 60s,"
+                    + " or more if the backend knows of more.")
     private @Nullable Duration longestSessionTimeout;
 
     BackupOptions.Builder with(Dialog dialog) {

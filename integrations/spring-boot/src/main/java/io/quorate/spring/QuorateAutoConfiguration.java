@@ -71,7 +71,8 @@ public final class QuorateAutoConfiguration {
             throw new StartException(
                     "Quorate does not know its backend: the property quorate.uri is missing.",
                     "To use the application's PostgreSQL, add io.quorate:quorate-backend-postgres and define one DataSource, or mark one as primary."
-                            + " Otherwise set quorate.uri, for example to zookeeper://host1:2181,host2:2181/shop, or set quorate.member.addresses if the instances of this application"
+                            + " Otherwise set quorate.uri, for example to zookeeper://host1:2181,host2:2181/shop,"
+                            + " or set quorate.member.addresses if the instances of this application"
                             + " are their own quorum. For a single instance and for tests, quorate.uri=embedded: is enough."
                             + " To switch Quorate off, set quorate.enabled=false.",
                     null);

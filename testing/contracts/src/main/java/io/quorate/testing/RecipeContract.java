@@ -155,7 +155,8 @@ public abstract class RecipeContract implements BackendFixture.Factory {
     protected final int recipeWatches() {
         int ofGenerations = clients.stream()
                 .flatMap(client -> Stream.ofNullable(client.context().openSession()))
-                .mapToInt(session -> session.location().segments().size() + 1)
+                .mapToInt(session ->
+                        (session.location().segments().size() + 1) * fixture.watchesPerAbsoluteWatch(session))
                 .sum();
         return fixture.audit().watches() - ofGenerations;
     }

@@ -27,7 +27,8 @@ public final class CertificateAuthority {
         this.directory = Files.createDirectories(directory);
         openssl(
                 directory,
-                "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 3650 -subj /CN=authority -keyout ca.key -out ca.crt");
+                "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 3650"
+                        + " -subj /CN=authority -keyout ca.key -out ca.crt");
     }
 
     /** Returns a new directory with {@code tls.crt}, {@code tls.key} and {@code ca.crt}. */

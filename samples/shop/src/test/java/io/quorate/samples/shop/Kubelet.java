@@ -86,7 +86,8 @@ final class Kubelet {
                 life.toDays(),
                 CertificateAuthority.KeyFormat.PKCS1);
         shell(
-                "cd tls && mv \"$1\" $2 && chmod 755 $2 && chgrp $3 $2/* && chmod $4 $2/* && ln -s $2 ..new && mv -T ..new ..data",
+                "cd tls && mv \"$1\" $2 && chmod 755 $2 && chgrp $3 $2/* && chmod $4 $2/*"
+                        + " && ln -s $2 ..new && mv -T ..new ..data",
                 issued,
                 issued.getFileName(),
                 group(),
@@ -108,7 +109,8 @@ final class Kubelet {
         Path data = root.resolve("data-" + ordinal);
         Path temporary = root.resolve("tmp-" + started.size());
         shell(
-                "mkdir -p \"$2/lost+found\" \"$3\" && chgrp -R $1 \"$2\" \"$3\" && chmod -R ug+rwX \"$2\" \"$3\" && find \"$2\" -type d -exec chmod g+s {} +",
+                "mkdir -p \"$2/lost+found\" \"$3\" && chgrp -R $1 \"$2\" \"$3\" && chmod -R ug+rwX"
+                        + " \"$2\" \"$3\" && find \"$2\" -type d -exec chmod g+s {} +",
                 group(),
                 data,
                 temporary);

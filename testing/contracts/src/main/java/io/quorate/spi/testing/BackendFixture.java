@@ -242,6 +242,11 @@ public interface BackendFixture extends AutoCloseable {
     /** Counts what the service keeps on behalf of clients of this fixture, on the service's side. */
     ServiceState audit();
 
+    /** Returns how many watches the {@link #audit} counts for each {@link Session#watchAbsolute} of a session. */
+    default int watchesPerAbsoluteWatch(Session session) {
+        return 1;
+    }
+
     /** Returns the names of the live threads that belong to clients of this fixture. */
     Set<String> clientThreads();
 
