@@ -32,7 +32,7 @@ import java.util.function.Supplier;
  */
 final class OpenNamespace implements AutoCloseable {
 
-    private static final Duration MIN_PATIENCE = Duration.ofMinutes(1);
+    private static final Duration MIN_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     /** Most clients have a shorter timeout, and neither the embedded backend nor a default ZooKeeper grants more. */
@@ -85,11 +85,11 @@ final class OpenNamespace implements AutoCloseable {
 
     private static <T> T await(RecipeContext context, String what, Supplier<CompletableFuture<T>> operation)
             throws InterruptedException {
-        Duration patience = Collections.max(List.of(context.operationTimeout(), MIN_PATIENCE));
+        Duration timeout = Collections.max(List.of(context.operationTimeout(), MIN_TIMEOUT));
         return context.await(
-                patience,
+                timeout,
                 operation,
-                () -> new TimeoutExceededException(what, patience, "the backend did not answer; run this again"));
+                () -> new TimeoutExceededException(what, timeout, "the backend did not answer; run this again"));
     }
 
     void pause(Duration time) throws InterruptedException {

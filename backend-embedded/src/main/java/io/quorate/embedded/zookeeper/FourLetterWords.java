@@ -60,8 +60,11 @@ record FourLetterWords(MemberClients clients, ClientConnection caller) {
 
     /** Describes the members in other processes, whose ports the caller may not reach. */
     private String quorum() {
+        if (!isTrusted()) {
+            return "";
+        }
         BackendView view = clients.ensemble().describe();
-        return view.cluster().isPresent() && isTrusted()
+        return view.cluster().isPresent()
                 ? "Member: member-" + clients.id() + "\n" + String.join("\n", ViewText.format(view)) + "\n"
                 : "";
     }

@@ -49,8 +49,7 @@ public final class ViewText {
 
     private static String line(String prefix, Object... fields) {
         return Stream.of(fields)
-                .map(field -> Printable.printable(field.toString()))
-                .map(text -> text.substring(0, Math.min(text.length(), MAX_FIELD)))
+                .map(field -> Printable.printable(field.toString(), MAX_FIELD))
                 .collect(Collectors.joining("\t", prefix, ""));
     }
 
