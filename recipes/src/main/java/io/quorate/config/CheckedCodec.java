@@ -34,15 +34,20 @@ final class CheckedCodec<T> implements ConfigCodec<T> {
 
     @Override
     public T decode(ConfigEntries entries) {
+        return decode(entries, new KeyUsage());
+    }
+
+    @Override
+    public T decode(ConfigEntries entries, KeyReport keys) {
         try {
-            return validated(entries);
+            return validated(entries, keys);
         } catch (InvalidConfigException e) {
             throw new InvalidConfigException(Redaction.apply(e.problems(), entries));
         }
     }
 
-    private T validated(ConfigEntries entries) {
-        T value = decoded(entries);
+    private T validated(ConfigEntries entries, KeyReport keys) {
+        T value = decoded(entries, keys);
         List<String> problems = new ArrayList<>();
         for (Function<? super T, List<String>> validator : validators) {
             try {
@@ -57,10 +62,10 @@ final class CheckedCodec<T> implements ConfigCodec<T> {
         return value;
     }
 
-    private T decoded(ConfigEntries entries) {
+    private T decoded(ConfigEntries entries, KeyReport keys) {
         T value;
         try {
-            value = codec.decode(entries);
+            value = codec.decode(entries, keys);
         } catch (InvalidConfigException e) {
             throw e;
         } catch (Throwable e) {

@@ -81,7 +81,7 @@ final class Clearing {
         List<Key> leftovers = new ArrayList<>();
         for (Key key : tree.all().keySet()) {
             String slot = tree.slotOf(key);
-            boolean current = slot.equals(tree.head().slot());
+            boolean current = slot.equals(tree.head().slot()) || slot.equals(CanaryEntry.NAME);
             if (!current && !running.contains(PublicationRecord.uniqueOf(slot))) {
                 leftovers.add(key);
             }

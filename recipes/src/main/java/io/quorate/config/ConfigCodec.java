@@ -20,6 +20,37 @@ public interface ConfigCodec<T> {
     T decode(ConfigEntries entries);
 
     /**
+     * Decodes a whole configuration, ignores the keys that this release does not know, and reports how it uses each
+     * key. A watcher calls this method. By default it calls {@link #decode(ConfigEntries)} and reports nothing: the
+     * codec then counts as knowing every key that it does not refuse, and the inspector shows none of its values.
+     *
+     * @param keys receives the reports, also if the method throws afterwards
+     * @throws InvalidConfigException if anything else than an unknown key is wrong
+     */
+    default T decode(ConfigEntries entries, KeyReport keys) {
+        return decode(entries);
+    }
+
+    /** Receives how a codec uses the keys of a configuration. Valid only during the call that it was passed to. */
+    interface KeyReport {
+
+        /**
+         * Reports a key that the codec ignores.
+         *
+         * @param key a key of the entries, or a path with slashes within a document
+         * @param reason a text for people without the key and its value, such as {@code unknown key; there are min,
+         *     max}
+         */
+        void unknown(String key, String reason);
+
+        /** Reports a key of the entries whose value tools may show. */
+        void plain(String key);
+
+        /** Reports a key of the entries whose value tools must not show, even if another release calls it plain. */
+        void secret(String key);
+    }
+
+    /**
      * Returns the main spelling of a key, such as {@code pool/maxSize} for {@code pool.max-size}. A line of an override
      * file replaces the published key with the same main spelling. By default only dots become slashes.
      */
@@ -47,8 +78,9 @@ public interface ConfigCodec<T> {
      *   <li>{@code Map} from {@code String}: one element for each key; empty if there is none.
      * </ul>
      *
-     * <p>A missing component gets its {@link DefaultValue}. Without one it is an error, and so is a key without a
-     * component. An exception of the record's constructor is an error at its path. All errors are reported at once.
+     * <p>A missing component gets its {@link DefaultValue}. Without one it is an error. A watcher ignores and reports a
+     * key without a component; {@link #decode(ConfigEntries)} refuses it. An exception of the record's constructor is
+     * an error at its path. All errors are reported at once.
      *
      * @throws IllegalArgumentException if a component has a type that cannot be decoded, or if the package of the
      *     record is not open to {@code io.quorate.recipes}

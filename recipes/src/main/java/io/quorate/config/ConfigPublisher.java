@@ -30,6 +30,9 @@ import java.util.stream.Collectors;
 /**
  * Publishes a configuration: changes many keys at once, which watchers see as a whole or not at all.
  *
+ * <p>The running instances {@linkplain #check check} each update first, with their own codecs and validators. If one of
+ * them refuses it, or if none knows one of its keys, nothing is published.
+ *
  * <p>A publish of any size is atomic. If it fits into one commit, the publisher changes the keys in place. A larger one
  * is first written to other keys, and a last commit then makes these current. Each publish leaves a record of the whole
  * configuration with its author and comment. The history keeps the newest {@value ConfigUpdate#HISTORY_LIMIT}.
@@ -107,13 +110,41 @@ public interface ConfigPublisher {
      *
      * @throws InvalidKeyException if a key breaks the grammar of keys, or its first segment begins with a dot
      * @throws TooLargeException if a value exceeds the limit of the backend
+     * @throws ConfigRefusedException if the running instances refuse it
      * @throws CommitFailedException if the update names a revision that is not current. Read the configuration again,
      *     and decide again
-     * @throws InvalidConfigException if a newer version of Quorate has published the configuration, or it is damaged
+     * @throws InvalidConfigException if a newer version of Quorate has published the configuration, or it is damaged.
+     *     Also if a canary with other values is running, or the instances of a new canary are not
      * @throws OutcomeUnknownException if the backend did not answer in time; it may have been published
      * @throws InterruptedException if the thread is interrupted while it waits; it may have been published
      */
     Publication publish(ConfigUpdate update) throws InterruptedException;
+
+    /** Lets the running instances check an update. See {@link #check}. */
+    CompletableFuture<ConfigCheck> checkAsync(ConfigUpdate update);
+
+    /**
+     * Lets the running instances check an update, and publishes nothing. Asks the watchers that publish their status;
+     * for a canary, only those of its instances. Returns when all have answered, or after the
+     * {@linkplain ConfigUpdate#checkWithin timeout of the check}. Fails for an invalid key, size or revision as
+     * {@link #publish} does.
+     *
+     * @throws TimeoutExceededException if the backend did not answer in time
+     * @throws InterruptedException if the thread is interrupted while it waits
+     */
+    ConfigCheck check(ConfigUpdate update) throws InterruptedException;
+
+    /** Ends the canary. See {@link #withdrawCanary}. */
+    CompletableFuture<Boolean> withdrawCanaryAsync();
+
+    /**
+     * Ends the canary, so that its instances return to the published revision.
+     *
+     * @return false if no canary was running
+     * @throws OutcomeUnknownException if the backend did not answer in time; it may have been withdrawn
+     * @throws InterruptedException if the thread is interrupted while it waits; it may have been withdrawn
+     */
+    boolean withdrawCanary() throws InterruptedException;
 
     /** Reads the publications in the history, the newest first. */
     CompletableFuture<List<Publication>> historyAsync();
@@ -131,10 +162,11 @@ public interface ConfigPublisher {
 
     /**
      * Publishes the configuration of an earlier revision again, as a new revision. It replaces the current one
-     * completely.
+     * completely. {@link ConfigUpdate#rollbackTo} has further options.
      *
      * @param author the name of the person; at most 128 characters
      * @throws IllegalArgumentException if the author is too long
+     * @throws ConfigRefusedException if a running instance refuses that revision
      * @throws InvalidConfigException if the history does not keep that revision, naming those that it keeps
      * @throws OutcomeUnknownException if the backend did not answer in time; it may have been published
      * @throws InterruptedException if the thread is interrupted while it waits; it may have been published
@@ -145,7 +177,7 @@ public interface ConfigPublisher {
     CompletableFuture<Difference> diffAsync(long from, long to);
 
     /**
-     * Compares the configurations of two revisions, which are current or in the history.
+     * Compares the configurations of two revisions, which are current, the canary or in the history.
      *
      * @throws InvalidConfigException if the history does not keep one of them, naming those that it keeps
      * @throws TimeoutExceededException if the backend did not answer in time
@@ -177,12 +209,67 @@ public interface ConfigPublisher {
      * A publish in the history.
      *
      * @param revision the revision of its commit
-     * @param number its number among the publishes of this configuration, counted from 1
+     * @param number its number among the publishes of this configuration, counted from 1. A canary has that of the next
+     *     publish, and is not in the history
      * @param author the author, as the publisher named it
      * @param comment the reason, as the publisher gave it
      * @param publishedAt the time by the clock of the backend; for display
+     * @param check the answers of the instances; empty for a forced publish and in the history. It does not count for
+     *     equality, so a result equals its record in the history
      */
-    record Publication(long revision, long number, String author, String comment, Instant publishedAt) {
+    record Publication(
+            long revision,
+            long number,
+            String author,
+            String comment,
+            Instant publishedAt,
+            Optional<ConfigCheck> check) {
+
+        Publication with(ConfigCheck result) {
+            return new Publication(revision, number, author, comment, publishedAt, Optional.of(result));
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Publication that
+                    && revision == that.revision
+                    && number == that.number
+                    && author.equals(that.author)
+                    && comment.equals(that.comment)
+                    && publishedAt.equals(that.publishedAt);
+        }
+
+        @Override
+        public int hashCode() {
+            return Long.hashCode(revision);
+        }
+
+        @Override
+        public String toString() {
+            return Printable.describe(this);
+        }
+    }
+
+    /**
+     * A revision that only some instances run.
+     *
+     * @param content its revision and the whole configuration
+     * @param instances the owner names of these instances. They need not be running any more
+     * @param author the author, as the publisher named it
+     * @param comment the reason, as the publisher gave it
+     */
+    record Canary(Content content, List<String> instances, String author, String comment) {
+
+        /** Copies the list. */
+        public Canary {
+            instances = List.copyOf(instances);
+        }
+
+        /** Returns the revision, which {@link ConfigUpdate#promote} and {@link ConfigPublisher#diff} accept. */
+        public long revision() {
+            return content.revision();
+        }
+
         @Override
         public String toString() {
             return Printable.describe(this);
@@ -240,12 +327,18 @@ public interface ConfigPublisher {
      *
      * @param revision the published revision; 0 if nothing is published
      * @param instances the instances with a live session, in the order in which they appeared
+     * @param canary the running canary
      */
-    record Status(long revision, List<Instance> instances) {
+    record Status(long revision, List<Instance> instances, Optional<Canary> canary) {
 
         /** Copies the list. */
         public Status {
             instances = List.copyOf(instances);
+        }
+
+        /** Creates a status without a canary. */
+        public Status(long revision, List<Instance> instances) {
+            this(revision, instances, Optional.empty());
         }
 
         /**
@@ -256,17 +349,20 @@ public interface ConfigPublisher {
          * @param revision the revision that it runs; -1 for none
          * @param origin where it read that revision; empty for none
          * @param refusal the newest state if the watcher refused it
+         * @param ignoredKeys the keys of its revision that it does not know; at most 100
          */
         public record Instance(
                 String owner,
                 SessionId session,
                 long revision,
                 Optional<ConfigSnapshot.Origin> origin,
-                Optional<Refusal> refusal) {
+                Optional<Refusal> refusal,
+                List<String> ignoredKeys) {
 
-            /** Escapes foreign text in the owner name. */
+            /** Escapes foreign text in the owner name and the keys. */
             public Instance {
                 owner = printable(owner);
+                ignoredKeys = ignoredKeys.stream().map(Printable::printable).toList();
             }
         }
 
@@ -291,6 +387,15 @@ public interface ConfigPublisher {
                     .toList();
         }
 
+        /** Returns the instances that run the canary. */
+        public List<Instance> onCanary() {
+            return instances.stream().filter(this::runsCanary).toList();
+        }
+
+        private boolean runsCanary(Instance instance) {
+            return canary.isPresent() && canary.get().revision() == instance.revision();
+        }
+
         /** Returns the instances that refused the newest state they saw. */
         public List<Instance> refusing() {
             return instances.stream()
@@ -304,7 +409,7 @@ public interface ConfigPublisher {
             String line = upToDate().size() + " of " + instances.size() + " instances run revision " + revision;
             String others = instances.stream()
                     .filter(instance -> instance.revision() != revision)
-                    .collect(Collectors.groupingBy(Status::describe, TreeMap::new, Collectors.toList()))
+                    .collect(Collectors.groupingBy(this::describe, TreeMap::new, Collectors.toList()))
                     .entrySet()
                     .stream()
                     .map(group -> group.getValue().stream().map(Instance::owner).collect(Collectors.joining(", ")) + " "
@@ -313,8 +418,9 @@ public interface ConfigPublisher {
             return others.isEmpty() ? line : line + "; " + others;
         }
 
-        private static String describe(Instance instance) {
-            String runs = instance.revision() < 0 ? "run none" : "kept " + instance.revision();
+        private String describe(Instance instance) {
+            String verb = runsCanary(instance) ? "run canary " : "kept ";
+            String runs = instance.revision() < 0 ? "run none" : verb + instance.revision();
             return runs
                     + instance.refusal().map(refusal -> ": " + refusal.reason()).orElse("");
         }

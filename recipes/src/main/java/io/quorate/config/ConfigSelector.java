@@ -1,7 +1,9 @@
 package io.quorate.config;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import io.quorate.Bytes;
 import io.quorate.config.ConfigSnapshot.Origin;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.recipe.Backoff;
@@ -10,11 +12,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
  * Decides which snapshot of a configuration is current: the newest state with the operator's overrides, if it is valid.
+ * Otherwise the snapshot stays. If there is none to keep, the newest valid one of the earlier states becomes current.
  *
  * <p>Confined to the callback executor of the watcher, except for {@link #rejection()} and {@link #whyNoSnapshot()}. If
  * the user's code throws, only the step that called it fails.
@@ -34,6 +40,9 @@ final class ConfigSelector<T> {
 
         /** Called at the end of a step in which the snapshot or the rejection may have changed. */
         void onDecided();
+
+        /** Asks for the earlier states, the newest first. The future completes on the executor of the selector. */
+        CompletableFuture<List<ConfigSource>> readEarlierStates();
     }
 
     /**
@@ -75,6 +84,11 @@ final class ConfigSelector<T> {
     private ConfigEntries overrides = ConfigEntries.EMPTY;
     private @Nullable Current<T> current;
 
+    private boolean isReadingEarlierStates;
+
+    /** Whether the earlier states were tried since the newest one arrived. */
+    private boolean wereEarlierStatesTried;
+
     ConfigSelector(ConfigSettings<T> settings, Timer nextAttempt, Listener<T> listener) {
         this.settings = settings;
         this.nextAttempt = nextAttempt;
@@ -109,8 +123,12 @@ final class ConfigSelector<T> {
             confirmOrigin(before, source);
             return;
         }
+        wereEarlierStatesTried = false;
         // The revision is 0 after a deletion.
-        if (before != null && source.revision() > 0 && source.revision() < before.revision()) {
+        if (before != null
+                && before.origin() != Origin.CANARY
+                && source.revision() > 0
+                && source.revision() < before.revision()) {
             log.warn(
                     "Configuration '{}' went back from revision {} to {}: the backend was restored from a backup, or"
                             + " the file is another backend's",
@@ -185,6 +203,7 @@ final class ConfigSelector<T> {
             adoptNextBest();
             // A codec or a validator may depend on something that is unavailable for a while.
             nextAttempt.set(attempts.next(), this::evaluate);
+            readEarlierStates();
         }
         listener.onDecided();
     }
@@ -196,6 +215,79 @@ final class ConfigSelector<T> {
         } else if (current == null && newest != null && !overrides.isEmpty()) {
             adopt(proposal(newest, ConfigEntries.EMPTY), rejection);
         }
+    }
+
+    /** Returns whether the backend's state is refused, and the snapshot is missing, from a file or an ended canary. */
+    private boolean needsEarlierState() {
+        if (newest == null || newest.origin() == Origin.LAST_GOOD_FILE) {
+            return false;
+        }
+        if (current == null) {
+            return true;
+        }
+        ConfigSource running = current.proposal().source();
+        boolean mayStay = running.origin() == Origin.BACKEND
+                || running.origin() == Origin.HISTORY
+                || (running.origin() == Origin.LAST_GOOD_FILE && wereEarlierStatesTried);
+        return !mayStay && !running.equals(newest);
+    }
+
+    /** If the read fails, the next attempt repeats it. */
+    private void readEarlierStates() {
+        if (isReadingEarlierStates || !needsEarlierState()) {
+            return;
+        }
+        isReadingEarlierStates = true;
+        ConfigSource refused = requireNonNull(newest);
+        var unused = listener.readEarlierStates().whenComplete((states, failure) -> {
+            isReadingEarlierStates = false;
+            if (!refused.equals(newest)) {
+                readEarlierStates();
+            } else if (failure == null && needsEarlierState()) {
+                wereEarlierStatesTried = true;
+                adoptFirstValid(states, refused);
+            }
+        });
+    }
+
+    private void adoptFirstValid(List<ConfigSource> states, ConfigSource refused) {
+        for (ConfigSource state : states) {
+            if (current != null && current.proposal().source().hasTheContentOf(state)) {
+                return;
+            }
+            if (!state.hasTheContentOf(refused) && adoptWithOrWithoutOverrides(state)) {
+                // Reports the rejection, also if nothing is published any more.
+                evaluate();
+                return;
+            }
+        }
+    }
+
+    private boolean adoptWithOrWithoutOverrides(ConfigSource state) {
+        return adopt(proposal(state, overrides), rejection).isEmpty()
+                || (!overrides.isEmpty()
+                        && adopt(proposal(state, ConfigEntries.EMPTY), rejection)
+                                .isEmpty());
+    }
+
+    /** Returns the answer to a publisher: whether a candidate would become current, with the overrides in force. */
+    Bytes answerTo(ConfigEntries candidate) {
+        ConfigSource source = new ConfigSource(new ConfigPublisher.Content(0, candidate), Origin.BACKEND);
+        ConfigEntries entries = proposal(
+                        source, current == null ? overrides : current.proposal().overrides())
+                .entries();
+        KeyUsage usage = new KeyUsage();
+        List<String> problems = List.of();
+        try {
+            settings.codec().decode(entries, usage);
+        } catch (InvalidConfigException e) {
+            problems = e.problems();
+        }
+        return AnswerEntry.format(
+                candidate,
+                problems,
+                usage,
+                current == null ? Set.of() : current.snapshot().ignoredKeys());
     }
 
     private Proposal proposal(ConfigSource source, ConfigEntries overriding) {
@@ -214,15 +306,28 @@ final class ConfigSelector<T> {
         ConfigEntries entries = proposal.entries();
         ConfigEntries before =
                 current == null ? ConfigEntries.EMPTY : current.proposal().entries();
-        if (entries.isEmpty() && !before.isEmpty()) {
+        boolean leavesCanary = current != null && current.proposal().source().origin() == Origin.CANARY;
+        if (entries.isEmpty()
+                && !before.isEmpty()
+                && !leavesCanary
+                && !proposal.source().mayBeEmpty()) {
             return List.of("everything under " + settings.keys().root()
                     + " was deleted; to run on defaults, restart the instance");
         }
         T value;
+        KeyUsage usage = new KeyUsage();
         try {
-            value = settings.codec().decode(entries);
+            value = settings.codec().decode(entries, usage);
         } catch (InvalidConfigException e) {
-            return e.problems();
+            // An unknown key often explains a missing one.
+            return Stream.concat(e.problems().stream(), usage.problems(key -> true).stream())
+                    .toList();
+        }
+        // No publisher checks the override file for typos.
+        List<String> mistyped = usage.problems(
+                key -> proposal.matched().keys().contains(settings.singleEntry() ? ConfigEntries.DOCUMENT : key));
+        if (!mistyped.isEmpty()) {
+            return mistyped;
         }
         ConfigSnapshot<T> snapshot = new ConfigSnapshot<>(
                 value,
@@ -230,6 +335,7 @@ final class ConfigSelector<T> {
                 proposal.origin(),
                 entries.differenceTo(before),
                 proposal.matched().keys(),
+                usage.unknownKeys().keySet(),
                 now());
         current = new Current<>(proposal, snapshot);
         rejection = remaining;

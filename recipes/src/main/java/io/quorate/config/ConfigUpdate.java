@@ -4,12 +4,18 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.Bytes;
 import io.quorate.internal.PlainText;
+import java.time.Duration;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * A change to publish: keys to set, keys to remove, and the revision that it is based on. Immutable.
@@ -25,35 +31,88 @@ public final class ConfigUpdate {
     private static final int MAX_AUTHOR = 128;
     private static final int MAX_COMMENT = 1024;
 
-    private final Map<String, Optional<Bytes>> changes;
-    private final boolean replacing;
-    private final OptionalLong expectedRevision;
-    private final String author;
-    private final String comment;
+    private static final Duration MAX_CHECK_TIMEOUT = Duration.ofHours(1);
 
-    private ConfigUpdate(
-            Map<String, Optional<Bytes>> changes,
-            boolean replacing,
-            OptionalLong expectedRevision,
-            String author,
-            String comment) {
-        this.changes = changes;
-        this.replacing = replacing;
-        this.expectedRevision = expectedRevision;
-        this.author = author;
-        this.comment = comment;
+    /** The content that the changes of an update apply to. */
+    enum Base {
+        PUBLISHED,
+        NOTHING,
+        HISTORY,
+        CANARY
+    }
+
+    /** The parts of an update. They change only before an update receives them. */
+    private static final class Parts {
+        Map<String, Optional<Bytes>> changes = new LinkedHashMap<>();
+        Base base = Base.PUBLISHED;
+        long baseRevision;
+        OptionalLong expectedRevision = OptionalLong.empty();
+        String author = "";
+        String comment = "";
+        boolean isForced;
+        boolean requiresAnswer;
+        Optional<Duration> checkTimeout = Optional.empty();
+        Set<String> laterKeys = new TreeSet<>();
+        Optional<CanaryTarget> canary = Optional.empty();
+
+        Parts copy() {
+            Parts copy = new Parts();
+            copy.changes.putAll(changes);
+            copy.base = base;
+            copy.baseRevision = baseRevision;
+            copy.expectedRevision = expectedRevision;
+            copy.author = author;
+            copy.comment = comment;
+            copy.isForced = isForced;
+            copy.requiresAnswer = requiresAnswer;
+            copy.checkTimeout = checkTimeout;
+            copy.laterKeys.addAll(laterKeys);
+            copy.canary = canary;
+            return copy;
+        }
+    }
+
+    private final Parts parts;
+
+    private ConfigUpdate(Parts parts) {
+        this.parts = parts;
     }
 
     /** Returns an update without changes. */
     public static ConfigUpdate create() {
-        return new ConfigUpdate(Map.of(), false, OptionalLong.empty(), "", "");
+        return new ConfigUpdate(new Parts());
     }
 
     /** Returns an update that replaces the whole configuration. It removes all other keys. */
     public static ConfigUpdate replaceAll(ConfigEntries entries) {
-        Map<String, Optional<Bytes>> all = new TreeMap<>();
-        entries.asMap().forEach((key, value) -> all.put(key, Optional.of(value)));
-        return new ConfigUpdate(all, true, OptionalLong.empty(), "", "");
+        return basedOn(Base.NOTHING, 0)
+                .with(next -> entries.asMap().forEach((key, value) -> next.changes.put(key, Optional.of(value))));
+    }
+
+    /**
+     * Returns an update that replaces the whole configuration by that of a revision in the history, and withdraws a
+     * canary. The instances check its values, but it may have keys that they do not know.
+     */
+    public static ConfigUpdate rollbackTo(long revision) {
+        return basedOn(Base.HISTORY, revision).because("Roll back to revision " + revision);
+    }
+
+    /**
+     * Returns an update that publishes the running canary to all instances, as a new revision. Together with
+     * {@link #asCanaryFor} or {@link #asCanaryForPercent}, it gives the canary to other instances instead.
+     *
+     * @param revision the revision of the canary. If that canary has ended, the publish fails with an
+     *     {@link InvalidConfigException}
+     */
+    public static ConfigUpdate promote(long revision) {
+        return basedOn(Base.CANARY, revision).because("Promote canary " + revision);
+    }
+
+    private static ConfigUpdate basedOn(Base base, long revision) {
+        return create().with(next -> {
+            next.base = base;
+            next.baseRevision = revision;
+        });
     }
 
     /**
@@ -76,9 +135,8 @@ public final class ConfigUpdate {
 
     /** Returns this update with many keys to set, as UTF-8. Ignores a byte order mark before a key. */
     public ConfigUpdate setAll(Map<String, String> values) {
-        Map<String, Optional<Bytes>> more = new LinkedHashMap<>(changes);
-        PlainText.properties(values).forEach((key, value) -> more.put(key, Optional.of(Bytes.utf8(value))));
-        return new ConfigUpdate(more, replacing, expectedRevision, author, comment);
+        return with(next -> PlainText.properties(values)
+                .forEach((key, value) -> next.changes.put(key, Optional.of(Bytes.utf8(value)))));
     }
 
     /** Returns this update with one key to remove; it need not exist. */
@@ -96,7 +154,7 @@ public final class ConfigUpdate {
             throw new IllegalArgumentException(
                     "a revision is not negative, but this one is " + revision + "; use that of a snapshot, or 0");
         }
-        return new ConfigUpdate(changes, replacing, OptionalLong.of(revision), author, comment);
+        return with(next -> next.expectedRevision = OptionalLong.of(revision));
     }
 
     /**
@@ -105,7 +163,7 @@ public final class ConfigUpdate {
      * @throws IllegalArgumentException if the name has more than 128 characters
      */
     public ConfigUpdate by(String name) {
-        return new ConfigUpdate(changes, replacing, expectedRevision, checked("an author", name, MAX_AUTHOR), comment);
+        return with(next -> next.author = checked("an author", name, MAX_AUTHOR));
     }
 
     /**
@@ -114,40 +172,136 @@ public final class ConfigUpdate {
      * @throws IllegalArgumentException if the text has more than 1024 characters
      */
     public ConfigUpdate because(String text) {
-        return new ConfigUpdate(changes, replacing, expectedRevision, author, checked("a comment", text, MAX_COMMENT));
+        return with(next -> next.comment = checked("a comment", text, MAX_COMMENT));
+    }
+
+    /**
+     * Returns this update with a key that no running instance needs to know, because it is meant for a later release.
+     *
+     * @param key a key, or a path with slashes within a document. It also stands for the keys below it
+     */
+    public ConfigUpdate forLaterRelease(String key) {
+        return with(next -> next.laterKeys.add(requireNonNull(key, "key")));
+    }
+
+    /** Returns this update to be published without a check by the instances. It also ends a running canary. */
+    public ConfigUpdate force() {
+        return with(next -> next.isForced = true);
+    }
+
+    /**
+     * Returns this update with the time that the instances have to answer. By default they have half of the operation
+     * timeout. A blocking call waits for this time in addition to the operation timeout.
+     *
+     * @throws IllegalArgumentException unless it is between 1 millisecond and 1 hour
+     */
+    public ConfigUpdate checkWithin(Duration timeout) {
+        if (requireNonNull(timeout, "timeout").compareTo(Duration.ofMillis(1)) < 0
+                || timeout.compareTo(MAX_CHECK_TIMEOUT) > 0) {
+            throw new IllegalArgumentException(
+                    "the timeout of a check must be between 1 ms and 1 h, but is " + timeout);
+        }
+        return with(next -> next.checkTimeout = Optional.of(timeout));
+    }
+
+    /**
+     * Returns this update to be refused if instances are running and none of them answers in time. By default it is
+     * published then, because a process that restarts must not fail on the silence of its killed predecessor.
+     */
+    public ConfigUpdate requireAnswer() {
+        return with(next -> next.requiresAnswer = true);
+    }
+
+    /**
+     * Returns this update as a canary: only some instances check and run it, until you {@linkplain #promote promote} or
+     * {@linkplain ConfigPublisher#withdrawCanary withdraw} it. The whole configuration must fit into one value of the
+     * backend.
+     *
+     * @param instances the owner names of running instances, as {@link ConfigPublisher#status()} shows them
+     * @throws IllegalArgumentException if there is no name
+     */
+    public ConfigUpdate asCanaryFor(Collection<String> instances) {
+        return with(next -> next.canary = Optional.of(new CanaryTarget.Named(List.copyOf(instances))));
+    }
+
+    /**
+     * Returns this update as a {@linkplain #asCanaryFor canary} for a share of the instances that run at the time of
+     * the publish, rounded up.
+     *
+     * @throws IllegalArgumentException unless the share is between 1 and 100
+     */
+    public ConfigUpdate asCanaryForPercent(int percent) {
+        return with(next -> next.canary = Optional.of(new CanaryTarget.Share(percent)));
     }
 
     /** Returns the keys to set, each with its value, and the keys to remove, each with none. */
     public Map<String, Optional<Bytes>> changes() {
-        return Collections.unmodifiableMap(changes);
+        return Collections.unmodifiableMap(parts.changes);
     }
 
     /** Returns the revision that must be current; empty for any. */
     public OptionalLong expectedRevision() {
-        return expectedRevision;
+        return parts.expectedRevision;
     }
 
     /** Returns the author; empty if none was given. */
     public String author() {
-        return author;
+        return parts.author;
     }
 
     /** Returns the comment; empty if none was given. */
     public String comment() {
-        return comment;
+        return parts.comment;
     }
 
-    /** Returns the configuration after this update. */
+    /**
+     * Returns the configuration after this update.
+     *
+     * @param current the published entries; for a rollback or a promotion, those of its revision
+     */
     public ConfigEntries applyTo(ConfigEntries current) {
-        Map<String, Bytes> result = replacing ? new TreeMap<>() : new TreeMap<>(current.asMap());
-        changes.forEach((key, value) -> value.ifPresentOrElse(set -> result.put(key, set), () -> result.remove(key)));
+        Map<String, Bytes> result = parts.base == Base.NOTHING ? new TreeMap<>() : new TreeMap<>(current.asMap());
+        parts.changes.forEach(
+                (key, value) -> value.ifPresentOrElse(set -> result.put(key, set), () -> result.remove(key)));
         return ConfigEntries.of(result);
     }
 
+    Base base() {
+        return parts.base;
+    }
+
+    long baseRevision() {
+        return parts.baseRevision;
+    }
+
+    boolean isForced() {
+        return parts.isForced;
+    }
+
+    boolean requiresAnswer() {
+        return parts.requiresAnswer;
+    }
+
+    Optional<Duration> checkTimeout() {
+        return parts.checkTimeout;
+    }
+
+    Set<String> laterKeys() {
+        return parts.laterKeys;
+    }
+
+    Optional<CanaryTarget> canary() {
+        return parts.canary;
+    }
+
     private ConfigUpdate with(String key, Optional<Bytes> value) {
-        Map<String, Optional<Bytes>> more = new LinkedHashMap<>(changes);
-        more.put(key, value);
-        return new ConfigUpdate(more, replacing, expectedRevision, author, comment);
+        return with(next -> next.changes.put(key, value));
+    }
+
+    private ConfigUpdate with(Consumer<Parts> change) {
+        Parts next = parts.copy();
+        change.accept(next);
+        return new ConfigUpdate(next);
     }
 
     private static String checked(String what, String text, int limit) {

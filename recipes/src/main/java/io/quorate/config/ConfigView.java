@@ -6,6 +6,7 @@ import io.quorate.spi.WatchBatch;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /** Keeps the entries of a watched configuration up to date. Confined to the serial executor of the watcher. */
 final class ConfigView {
@@ -17,7 +18,10 @@ final class ConfigView {
     /** The revision of the last deletion without a publish. */
     private long deletedAt;
 
+    private boolean mayBeEmpty;
+
     private ConfigEntries latest = ConfigEntries.EMPTY;
+    private Optional<ConfigPublisher.Canary> canary = Optional.empty();
 
     ConfigView(Key root, boolean singleEntry) {
         this.root = root;
@@ -53,6 +57,16 @@ final class ConfigView {
         return now;
     }
 
+    /** Returns whether the last publish has removed all keys. */
+    boolean mayBeEmpty() {
+        return mayBeEmpty;
+    }
+
+    /** Returns the canary of the last state that {@link #apply} has returned. */
+    Optional<ConfigPublisher.Canary> canary() {
+        return canary;
+    }
+
     /** Returns the revision of the last change of the root; 0 if it does not exist. */
     long rootRevision() {
         Entry entry = entries.get(root);
@@ -61,11 +75,13 @@ final class ConfigView {
 
     private ConfigPublisher.Content content() {
         ConfigTree tree = ConfigTree.of(root, entries.values());
+        canary = CanaryEntry.read(tree);
         // Without a head, the value of a single entry is the document itself.
         ConfigPublisher.Content content = singleEntry && tree.head().equals(Head.NONE) ? document() : tree.content();
-        boolean isEmpty = content.entries().isEmpty();
+        mayBeEmpty = tree.head().isEmpty();
+        boolean isDeleted = content.entries().isEmpty() && !mayBeEmpty;
         return new ConfigPublisher.Content(
-                isEmpty ? deletedAt : Math.max(content.revision(), deletedAt), content.entries());
+                isDeleted ? deletedAt : Math.max(content.revision(), deletedAt), content.entries());
     }
 
     private ConfigPublisher.Content document() {

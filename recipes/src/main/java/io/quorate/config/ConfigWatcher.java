@@ -28,6 +28,11 @@ import java.util.function.Predicate;
  * reasons. The snapshot also stays while the backend cannot be reached. The watcher follows its client from session to
  * session, and catches up by itself.
  *
+ * <p>A watcher that starts on a revision that it refuses runs the newest one that it accepts, from the history or its
+ * last good file, and reports the {@linkplain #rejection() rejection}. It ignores and
+ * {@linkplain ConfigSnapshot#ignoredKeys() reports} keys that its codec does not know. Its codec and validators also
+ * {@linkplain ConfigPublisher#check check} candidates that may never be published, so they must have no side effects.
+ *
  * <p>A watcher reports states, not events: it may skip intermediate values, but the latest one always arrives. It is
  * {@linkplain #isConnected() connected} while the published states arrive, whether they are valid or not.
  *
@@ -191,8 +196,9 @@ public interface ConfigWatcher<T> extends Watcher<ConfigSnapshot<T>> {
         }
 
         /**
-         * Sets whether {@link ConfigPublisher#status()} shows which revision this instance runs; true by default. It
-         * costs one small write for each revision.
+         * Sets whether {@link ConfigPublisher#status()} shows which revision this instance runs, and whether the
+         * instance checks updates before they are published; true by default. It costs a second watch, and three small
+         * writes for each revision.
          */
         public Builder<T> publishStatus(boolean value) {
             this.publishStatus = value;

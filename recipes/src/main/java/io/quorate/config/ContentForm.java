@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -49,6 +50,13 @@ final class ContentForm {
             throw new IOException("it does not contain the " + count + " keys that it should");
         }
         return ConfigEntries.of(values);
+    }
+
+    /** Joins the parts of a content that did not fit into one value. */
+    static byte[] join(List<Bytes> parts) {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        parts.forEach(part -> all.writeBytes(part.toByteArray()));
+        return all.toByteArray();
     }
 
     private static void writeBlock(DataOutputStream out, byte[] block) throws IOException {

@@ -17,8 +17,9 @@ import java.util.regex.Pattern;
  * @param author the author of the last publish
  * @param comment the author's reason
  * @param restoredRevision the revision of the publish if the root comes from a backup, and so has another one; else 0
+ * @param isEmpty whether the publish has removed all keys. Watchers refuse a configuration that is empty otherwise
  */
-record Head(long number, String slot, String author, String comment, long restoredRevision) {
+record Head(long number, String slot, String author, String comment, long restoredRevision, boolean isEmpty) {
 
     /** The slot of a configuration whose keys are directly below the root. */
     static final String IN_PLACE = ".";
@@ -31,7 +32,7 @@ record Head(long number, String slot, String author, String comment, long restor
     private static final Pattern SLOT = Pattern.compile("\\.|\\.\\d{12,18}-[\\w.-]{1,64}");
 
     Head(long number, String slot, String author, String comment) {
-        this(number, slot, author, comment, 0);
+        this(number, slot, author, comment, 0, false);
     }
 
     Bytes format() {
@@ -40,6 +41,9 @@ record Head(long number, String slot, String author, String comment, long restor
                 .put("slot", slot)
                 .put("author", author)
                 .put("comment", comment);
+        if (isEmpty) {
+            fields.put("empty", 1);
+        }
         return (restoredRevision == 0 ? fields : fields.put("revision", restoredRevision)).format(HEADING);
     }
 
@@ -75,7 +79,8 @@ record Head(long number, String slot, String author, String comment, long restor
                 fields.find("slot").orElse(IN_PLACE),
                 fields.get("author"),
                 fields.get("comment"),
-                fields.number("revision"));
+                fields.number("revision"),
+                fields.number("empty") == 1);
         if (head.number() <= 0 || !SLOT.matcher(head.slot()).matches()) {
             throw new InvalidConfigException(
                     "the value of " + root + " is damaged; restore it, or delete it and publish again");

@@ -1,10 +1,9 @@
 package io.quorate.config;
 
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** A tree of texts by path, which finds the texts that the decoder has not read. Used for one decoding. */
@@ -14,6 +13,7 @@ final class KeyTree {
     private @Nullable String text;
     private boolean read;
     private boolean known;
+    private boolean secret;
 
     /** The list of valid names for children, for the message about an unknown key. */
     private String names = "";
@@ -57,21 +57,34 @@ final class KeyTree {
         return text != null;
     }
 
-    /** Returns a problem for each text that was not read. */
-    List<String> unknownKeys() {
-        List<String> problems = new ArrayList<>();
-        addUnknownKeys("", "", problems);
-        return problems;
+    /** Marks the text of this node as a secret. */
+    void markSecret() {
+        secret = true;
     }
 
-    private void addUnknownKeys(String path, String hint, List<String> problems) {
-        if (text != null && !read) {
-            problems.add(path + ": unknown key" + hint);
+    /**
+     * Reports how the decoder has used each text.
+     *
+     * @param keyOf returns the key to report for a path
+     */
+    void report(UnaryOperator<String> keyOf, ConfigCodec.KeyReport keys) {
+        children.forEach((name, child) -> child.report(name, child.known ? "" : names, keyOf, keys));
+    }
+
+    private void report(String path, String hint, UnaryOperator<String> keyOf, ConfigCodec.KeyReport keys) {
+        if (text != null) {
+            String key = keyOf.apply(path);
+            if (!read) {
+                keys.unknown(key, "unknown key" + hint);
+            } else if (secret) {
+                keys.secret(key);
+            } else {
+                keys.plain(key);
+            }
         }
-        children.forEach((name, child) -> {
-            String hintForChild = names.isEmpty() ? hint : names;
-            child.addUnknownKeys(join(path, name), child.known ? "" : hintForChild, problems);
-        });
+        String hintForChild = names.isEmpty() ? hint : names;
+        children.forEach(
+                (name, child) -> child.report(path + "/" + name, child.known ? "" : hintForChild, keyOf, keys));
     }
 
     static String join(String path, String name) {

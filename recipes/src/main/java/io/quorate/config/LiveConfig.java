@@ -1,5 +1,6 @@
 package io.quorate.config;
 
+import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
@@ -10,11 +11,14 @@ import io.quorate.config.ConfigSnapshot.Origin;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.recipe.AbstractWatcher;
 import io.quorate.recipe.Listeners;
+import io.quorate.recipe.PersistentWatch;
 import io.quorate.recipe.RecipeHost;
 import io.quorate.recipe.Timer;
 import io.quorate.spi.Session;
+import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -40,6 +44,8 @@ final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> implements 
     private final ConfigView view;
     private final StatusEntry status;
     private final ConfigSelector<T> selector;
+    private final CandidateChecker checker;
+    private final PersistentWatch candidates;
     private final @Nullable LastGoodConfig lastGoodFile;
     private final Listeners<ConfigSource> published = new Listeners<>(toString(), this::runUnlessClosed);
     private final Listeners<ConfigSnapshot<T>> snapshots = newListeners();
@@ -49,6 +55,9 @@ final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> implements 
     private final Timer nextAttempt = new Timer(context(), this::runUnlessClosed);
 
     private boolean lastGoodWasRead;
+
+    /** The state of the instances that have no canary. */
+    private volatile ConfigSource withoutCanary = ConfigSource.NONE;
 
     /** Numbers the watchers of one client, so that each has a status entry of its own. */
     private static final class WatcherIds {
@@ -65,6 +74,10 @@ final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> implements 
         this.view = new ConfigView(settings.keys().root(), settings.singleEntry());
         this.status = new StatusEntry(settings.keys().status(), Integer.toString(id), serialExecutor());
         this.selector = new ConfigSelector<>(settings, nextAttempt, new Decisions());
+        this.checker =
+                new CandidateChecker(settings, status, selector::answerTo, serialExecutor(), this::runUnlessClosed);
+        this.candidates = new PersistentWatch(
+                context(), serialExecutor(), settings.keys().candidates(), Watch.Scope.SUBTREE, checker);
         this.lastGoodFile = settings.lastGoodFile()
                 .map(path -> new LastGoodConfig(path, name()))
                 .orElse(null);
@@ -125,12 +138,19 @@ final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> implements 
             }
             settings.overrideFile().ifPresent(path -> poll(new OverrideFile(path, settings.singleEntry())));
         });
+        if (settings.publishStatus()) {
+            // Before the first snapshot, so that publishers ask this instance from then on.
+            status.publish(StatusEntry.format(context().ownerName(), Optional.empty(), Optional.empty()));
+            candidates.connect();
+        }
         super.onStart();
     }
 
     @Override
     protected CompletableFuture<?> onClose() {
         callbacks().execute(() -> List.of(fallback, nextPoll, nextAttempt).forEach(Timer::cancel));
+        candidates.close();
+        checker.close();
         status.close();
         return super.onClose();
     }
@@ -161,10 +181,18 @@ final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> implements 
 
     private ConfigSource read(WatchBatch batch) {
         try {
-            return new ConfigSource(view.apply(batch), Origin.BACKEND);
+            ConfigPublisher.Content content = view.apply(batch);
+            ConfigSource forAll = new ConfigSource(content, Origin.BACKEND, List.of(), view.mayBeEmpty());
+            withoutCanary = forAll;
+            return view.canary()
+                    .filter(canary ->
+                            canary.instances().contains(printable(context().ownerName())))
+                    .map(canary -> new ConfigSource(canary.content(), Origin.CANARY, List.of(), true))
+                    .orElse(forAll);
         } catch (InvalidConfigException e) {
             ConfigPublisher.Content unread = new ConfigPublisher.Content(view.rootRevision(), ConfigEntries.EMPTY);
-            return new ConfigSource(unread, Origin.BACKEND, e.problems());
+            withoutCanary = new ConfigSource(unread, Origin.BACKEND, e.problems(), false);
+            return withoutCanary;
         }
     }
 
@@ -180,11 +208,30 @@ final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> implements 
         }
     }
 
+    /** Returns the published state, the history and the last good file, the newest first. */
+    private List<ConfigSource> earlierStates(List<ConfigPublisher.Content> history) {
+        List<ConfigSource> states = new ArrayList<>();
+        history.forEach(content -> states.add(new ConfigSource(content, Origin.HISTORY)));
+        try {
+            Optional<ConfigPublisher.Content> kept = lastGoodFile == null ? Optional.empty() : lastGoodFile.read();
+            kept.filter(content -> !history.contains(content)).ifPresent(content -> {
+                long newer = history.stream()
+                        .takeWhile(other -> other.revision() > content.revision())
+                        .count();
+                states.add((int) newer, new ConfigSource(content, Origin.LAST_GOOD_FILE));
+            });
+        } catch (IOException | RuntimeException e) {
+            log.warn("Configuration '{}' cannot use its last good file: {}", name(), FileFailure.problems(e));
+        }
+        states.add(0, withoutCanary);
+        return states;
+    }
+
     /** Writes the last good file, if the state comes from the backend and is valid without overrides. */
     private void writeLastGoodFile(ConfigSource source, boolean isOverridden) {
         if (lastGoodFile == null
-                || source.origin() != Origin.BACKEND
-                || source.entries().isEmpty()) {
+                || (source.origin() != Origin.BACKEND && source.origin() != Origin.HISTORY)
+                || (source.entries().isEmpty() && !source.mayBeEmpty())) {
             return;
         }
         try {
@@ -222,6 +269,9 @@ final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> implements 
             publish(snapshot);
             writeLastGoodFile(source, snapshot.origin() == Origin.OVERRIDE_FILE);
             log.info("Configuration '{}' runs revision {} from {}", name(), snapshot.revision(), snapshot.origin());
+            if (!snapshot.ignoredKeys().isEmpty()) {
+                log.warn("Configuration '{}' ignores keys that it does not know: {}", name(), snapshot.ignoredKeys());
+            }
             snapshots.notify(snapshot);
             context().emit(new ConfigEvent.Adopted(family(), snapshot.revision(), snapshot.origin()));
         }
@@ -253,6 +303,22 @@ final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> implements 
                 // After the listeners, so that the status does not show a revision on which a listener hangs.
                 callbacks().execute(() -> serialExecutor().execute(() -> status.publish(value)));
             }
+        }
+
+        @Override
+        public CompletableFuture<List<ConfigSource>> readEarlierStates() {
+            CompletableFuture<List<ConfigSource>> states = new CompletableFuture<>();
+            var unused = context()
+                    .call(session -> new ConfigHistory(session, name(), settings.keys()).contents())
+                    .whenComplete((history, failure) -> runUnlessClosed(() -> {
+                        if (failure == null) {
+                            states.complete(earlierStates(history));
+                        } else {
+                            log.debug("Configuration '{}' cannot read its history", name(), failure);
+                            states.completeExceptionally(failure);
+                        }
+                    }));
+            return states;
         }
 
         private String family() {

@@ -117,7 +117,8 @@ record PublicationRecord(
     /** Returns the publication for users. */
     ConfigPublisher.Publication publication(Entry entry) {
         Stamp stamp = stamp(entry);
-        return new ConfigPublisher.Publication(stamp.revision(), number, author, comment, stamp.time());
+        return new ConfigPublisher.Publication(
+                stamp.revision(), number, author, comment, stamp.time(), Optional.empty());
     }
 
     private Stamp stamp(Entry entry) {

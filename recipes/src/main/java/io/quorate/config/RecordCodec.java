@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Decodes a record from one entry for each component. */
 final class RecordCodec<T extends Record> implements ConfigCodec<T> {
@@ -30,9 +31,25 @@ final class RecordCodec<T extends Record> implements ConfigCodec<T> {
     @Override
     public T decode(ConfigEntries entries) {
         List<String> problems = new ArrayList<>();
-        KeyTree tree = tree(entries, problems);
+        KeyTree tree = tree(entries, new HashMap<>(), problems);
         Object decoded = shape.read(tree, "", problems);
-        problems.addAll(tree.unknownKeys());
+        KeyUsage usage = new KeyUsage();
+        tree.report(path -> path, usage);
+        problems.addAll(usage.problems(key -> true));
+        return result(decoded, problems);
+    }
+
+    @Override
+    public T decode(ConfigEntries entries, KeyReport keys) {
+        List<String> problems = new ArrayList<>();
+        Map<String, String> spelled = new HashMap<>();
+        KeyTree tree = tree(entries, spelled, problems);
+        Object decoded = shape.read(tree, "", problems);
+        tree.report(path -> spelled.getOrDefault(path, path), keys);
+        return result(decoded, problems);
+    }
+
+    private T result(@Nullable Object decoded, List<String> problems) {
         if (!problems.isEmpty() || decoded == null) {
             throw new InvalidConfigException(problems);
         }
@@ -44,9 +61,9 @@ final class RecordCodec<T extends Record> implements ConfigCodec<T> {
         return shape.canonical(key.replace('.', '/'));
     }
 
-    private KeyTree tree(ConfigEntries entries, List<String> problems) {
+    /** Builds the tree of the entries, and notes the key of each path in {@code spelled}. */
+    private KeyTree tree(ConfigEntries entries, Map<String, String> spelled, List<String> problems) {
         KeyTree tree = new KeyTree();
-        Map<String, String> spelled = new HashMap<>();
         for (Map.Entry<String, Bytes> entry : entries.asMap().entrySet()) {
             String path = canonicalKey(entry.getKey());
             String other = spelled.putIfAbsent(path, entry.getKey());

@@ -40,7 +40,7 @@ sealed interface Shape {
     }
 
     /** One text. A message never repeats it, because any value may contain a secret. */
-    record Scalar(String description, Parser parser) implements Shape {
+    record Scalar(String description, Parser parser, boolean isSecret) implements Shape {
 
         /** Parses a text, and throws an exception if it is invalid. */
         interface Parser {
@@ -49,12 +49,20 @@ sealed interface Shape {
 
         @Override
         public @Nullable Object read(@Nullable KeyTree node, String path, List<String> problems) {
-            String text = node == null ? null : node.take();
+            String text = node == null ? null : take(node);
             if (text == null) {
                 problems.add(path + ": missing; it must be " + description);
                 return null;
             }
             return parse(text, path, problems);
+        }
+
+        @Nullable
+        String take(KeyTree node) {
+            if (isSecret) {
+                node.markSecret();
+            }
+            return node.take();
         }
 
         @Nullable
@@ -113,7 +121,7 @@ sealed interface Shape {
         }
 
         private static @Nullable Object separated(Scalar scalar, KeyTree node, String path, List<String> problems) {
-            String text = node.take();
+            String text = scalar.take(node);
             if (text == null || text.isBlank()) {
                 return List.of();
             }

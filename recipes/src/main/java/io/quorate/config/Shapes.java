@@ -129,14 +129,17 @@ final class Shapes {
         for (Object constant : type.getEnumConstants()) {
             constants.put(((Enum<?>) constant).name(), constant);
         }
-        return new Shape.Scalar("one of " + String.join(", ", constants.keySet()), text -> {
-            String name = text.strip().replace('-', '_');
-            return constants.entrySet().stream()
-                    .filter(constant -> constant.getKey().equalsIgnoreCase(name))
-                    .findFirst()
-                    .orElseThrow()
-                    .getValue();
-        });
+        return new Shape.Scalar(
+                "one of " + String.join(", ", constants.keySet()),
+                text -> {
+                    String name = text.strip().replace('-', '_');
+                    return constants.entrySet().stream()
+                            .filter(constant -> constant.getKey().equalsIgnoreCase(name))
+                            .findFirst()
+                            .orElseThrow()
+                            .getValue();
+                },
+                false);
     }
 
     private static Map<Class<?>, Shape.Scalar> scalars() {
@@ -161,7 +164,7 @@ final class Shapes {
     private static void add(
             Map<Class<?>, Shape.Scalar> all, String description, Shape.Scalar.Parser parser, Class<?>... types) {
         for (Class<?> type : types) {
-            all.put(type, new Shape.Scalar(description, parser));
+            all.put(type, new Shape.Scalar(description, parser, type == Secret.class));
         }
     }
 

@@ -77,7 +77,7 @@ final class StagedPublish {
 
     private CompletableFuture<ConfigPublisher.Publication> makeCurrent(String id, Key marker) {
         Head before = draft.head();
-        Head head = new Head(before.number(), slotOf(id), before.author(), before.comment());
+        Head head = new Head(before.number(), slotOf(id), before.author(), before.comment(), 0, before.isEmpty());
         Key recordKey = keys.history().child(id);
         List<Op> ops = new ArrayList<>();
         ops.add(Publish.headChange(draft.tree(), head));
@@ -86,6 +86,7 @@ final class StagedPublish {
                 new PublicationRecord(head.number(), head.author(), head.comment(), Optional.empty()).format(),
                 Op.Lifetime.PERSISTENT));
         draft.outdated().forEach(key -> ops.add(new Op.Delete(key, Op.ANY_REVISION)));
+        CanaryEntry.removal(draft.tree()).ifPresent(ops::add);
         ops.add(new Op.Delete(marker, Op.ANY_REVISION));
         return Publish.committed(session, new Commit(List.of(Guard.exists(marker)), ops), recordKey, head);
     }

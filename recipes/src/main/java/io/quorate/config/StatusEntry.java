@@ -13,24 +13,31 @@ import io.quorate.SessionId;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.Fields;
+import io.quorate.spi.Listing;
 import io.quorate.spi.Session;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Publishes the status of one watcher, in an entry that its session owns. There is at most one write at a time; the
- * next one includes all changes since. Confined to the serial executor of the watcher.
+ * Publishes the status of one watcher, or one of its answers, in an entry that its session owns. There is at most one
+ * write at a time; the next one includes all changes since. Confined to the serial executor of the watcher.
  */
 final class StatusEntry {
 
     private static final Logger log = EscapingLogger.of(StatusEntry.class);
 
     private static final String HEADING = "quorate configuration status 1";
-    private static final int MAX_REASON = 1024;
+    private static final int MAX_LIST = 100;
+
+    /** The length at which a text is cut. */
+    static final int MAX_TEXT = 1024;
 
     private final Key parent;
     private final String watcherId;
@@ -67,11 +74,31 @@ final class StatusEntry {
         current.ifPresent(snapshot -> fields.put("revision", snapshot.revision())
                 .put("origin", snapshot.origin().name()));
         rejection.ifPresent(refused -> fields.put("refused", refused.revision())
-                .put("reason", printable(String.join("; ", refused.reasons()), MAX_REASON)));
+                .put("reason", printable(String.join("; ", refused.reasons()), MAX_TEXT)));
+        current.ifPresent(snapshot -> putList(fields, "ignored", snapshot.ignoredKeys().stream()));
         return fields.format(HEADING);
     }
 
-    /** Writes a value of {@link #format}, as soon as there is a session. */
+    /** Adds the first {@value #MAX_LIST} texts as a field. */
+    static void putList(Fields fields, String name, Stream<String> texts) {
+        fields.put(
+                name,
+                texts.limit(MAX_LIST).map(text -> printable(text, MAX_TEXT)).collect(Collectors.joining("\n")));
+    }
+
+    /** Reads a field of {@link #putList}. */
+    static List<String> list(Fields fields, String name) {
+        return fields.get(name).lines().toList();
+    }
+
+    /** Returns an entry beside this one, in the same session. */
+    StatusEntry sibling(String suffix) {
+        StatusEntry sibling = new StatusEntry(parent, watcherId + suffix, executor);
+        sibling.session = session;
+        return sibling;
+    }
+
+    /** Writes a value, as soon as there is a session. */
     void publish(Bytes value) {
         wanted = value;
         write();
@@ -97,7 +124,15 @@ final class StatusEntry {
                         fields.number("revision"),
                         fields.find("origin").flatMap(StatusEntry::origin),
                         fields.find("reason")
-                                .map(reason -> new ConfigPublisher.Status.Refusal(fields.number("refused"), reason))));
+                                .map(reason -> new ConfigPublisher.Status.Refusal(fields.number("refused"), reason)),
+                        list(fields, "ignored")));
+    }
+
+    /** Reads the statuses in a listing. */
+    static List<ConfigPublisher.Status.Instance> instances(Listing listing) {
+        return listing.entries().stream()
+                .flatMap(entry -> parse(entry).stream())
+                .toList();
     }
 
     private void write() {

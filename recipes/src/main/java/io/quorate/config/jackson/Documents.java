@@ -1,13 +1,25 @@
 package io.quorate.config.jackson;
 
 import io.quorate.Bytes;
+import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigEntries;
 import io.quorate.config.InvalidConfigException;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The code that the codecs for both versions of Jackson share. */
 final class Documents {
 
-    private Documents() {}
+    /** Each unknown property costs one pass over the document. Further ones are ignored without a report. */
+static final int MAX_UNKNOWN = 100;
+
+private Documents() {}
 
     /**
      * Returns the document that a configuration consists of.
@@ -24,5 +36,42 @@ final class Documents {
     /** Describes an error of the parser without its message, which may repeat a value. */
     static String syntaxError(Throwable error) {
         return String.valueOf(error.getMessage()).startsWith("Duplicate ") ? "a key occurs twice" : "malformed";
+    }
+
+    /** Reports an unknown property by its path. */
+    static void reportUnknown(String path, @Nullable Collection<Object> known, ConfigCodec.KeyReport keys) {
+        String hint = known == null || known.isEmpty()
+                ? ""
+                : known.stream().map(String::valueOf).sorted().collect(Collectors.joining(", ", "; there are ", ""));
+        keys.unknown(path, "unknown key" + hint);
+    }
+
+    /** Reports whether tools may show a document. An unknown property may be a secret of another release. */
+    static void report(ConfigEntries entries, Class<?> type, boolean hasUnknownProperties, ConfigCodec.KeyReport keys) {
+        if (mayContainSecret(type, new HashSet<>())) {
+            entries.keys().forEach(keys::secret);
+        } else if (!hasUnknownProperties) {
+            entries.keys().forEach(keys::plain);
+        }
+    }
+
+    /** Only records, enums and classes of the JDK are certain. Any other class may have a subclass with a secret. */
+    private static boolean mayContainSecret(Type type, Set<Type> seen) {
+        if (!seen.add(type)) {
+            return false;
+        }
+        if (type instanceof ParameterizedType generic) {
+            return mayContainSecret(generic.getRawType(), seen)
+                    || Arrays.stream(generic.getActualTypeArguments()).anyMatch(part -> mayContainSecret(part, seen));
+        }
+        if (!(type instanceof Class<?> plain)) {
+            return true;
+        }
+        if (plain.isRecord()) {
+            return Arrays.stream(plain.getRecordComponents())
+                    .anyMatch(part -> mayContainSecret(part.getGenericType(), seen));
+        }
+        return plain == Object.class
+                || !(plain.isEnum() || plain.getPackageName().startsWith("java."));
     }
 }

@@ -10,13 +10,17 @@ import io.quorate.value.ValueCodec;
 import java.io.CharConversionException;
 import java.util.stream.Collectors;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.TokenStreamLocation;
 import tools.jackson.databind.DatabindException;
+import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.deser.DeserializationProblemHandler;
 import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.exc.UnrecognizedPropertyException;
 import tools.jackson.databind.exc.ValueInstantiationException;
@@ -69,6 +73,32 @@ public final class Jackson3Codec<T> implements ConfigCodec<T>, ValueCodec<T> {
     }
 
     @Override
+    public T decode(ConfigEntries entries, KeyReport keys) {
+        Bytes document = Documents.only(entries);
+int unknown = 0;
+while (unknown < Documents.MAX_UNKNOWN && reportUnknown(document, unknown, keys)) {
+unknown++;
+}
+T value = read(reader.without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES), document);
+Documents.report(entries, type, unknown > 0, keys);
+return value;
+}
+
+/** Reports the next unknown property after some, if there is one. Only Jackson's exception has the right path. */
+private boolean reportUnknown(Bytes document, int skipped, KeyReport keys) {
+try {
+reader.withHandler(new SkipUnknown(skipped)).readValue(PlainText.document(document.toByteArray()));
+return false;
+} catch (UnrecognizedPropertyException e) {
+Documents.reportUnknown(path(e), e.getKnownPropertyIds(), keys);
+return true;
+} catch (JacksonException e) {
+// The caller reads the document again, and reports this error.
+return false;
+}
+}
+
+    @Override
     public T decode(Bytes document) {
         return read(valueReader, document);
     }
@@ -111,5 +141,26 @@ public final class Jackson3Codec<T> implements ConfigCodec<T>, ValueCodec<T> {
             return "missing, or not a " + mismatch.getTargetType().getSimpleName();
         }
         return "does not fit";
+    }
+
+    /** Skips the first unknown properties. */
+private static final class SkipUnknown extends DeserializationProblemHandler {
+private int left;
+
+SkipUnknown(int count) {
+this.left = count;
+        }
+
+        @Override
+        public boolean handleUnknownProperty(
+                DeserializationContext context,
+                JsonParser parser,
+                ValueDeserializer<?> deserializer,
+                Object bean,
+                String name) {
+            if (left-- <= 0) { return false; }
+parser.skipChildren();
+            return true;
+        }
     }
 }

@@ -4,11 +4,14 @@ import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.exc.ValueInstantiationException;
@@ -30,7 +33,7 @@ import java.util.stream.Collectors;
  *
  * <p>The codec refuses unknown and repeated properties, missing properties of a record or constructor, nulls for
  * primitives, and text after the document. The reason names the path, or the line and column, and never a value.
- * Jackson stops at the first error.
+ * Jackson stops at the first error. A watcher ignores and reports unknown properties instead.
  *
  * <p>For an atomic value, the mapper decides about missing properties and nulls for primitives, so that a release can
  * read what an earlier one has stored. Unknown properties are still refused, because an update would drop them.
@@ -78,6 +81,32 @@ public final class JacksonCodec<T> implements ConfigCodec<T>, ValueCodec<T> {
     }
 
     @Override
+    public T decode(ConfigEntries entries, KeyReport keys) {
+        Bytes document = Documents.only(entries);
+int unknown = 0;
+while (unknown < Documents.MAX_UNKNOWN && reportUnknown(document, unknown, keys)) {
+unknown++;
+}
+T value = read(reader.without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES), document);
+Documents.report(entries, type, unknown > 0, keys);
+return value;
+}
+
+/** Reports the next unknown property after some, if there is one. Only Jackson's exception has the right path. */
+private boolean reportUnknown(Bytes document, int skipped, KeyReport keys) {
+try {
+reader.withHandler(new SkipUnknown(skipped)).readValue(PlainText.document(document.toByteArray()));
+return false;
+} catch (UnrecognizedPropertyException e) {
+Documents.reportUnknown(path(e), e.getKnownPropertyIds(), keys);
+return true;
+} catch (IOException e) {
+// The caller reads the document again, and reports this error.
+return false;
+}
+}
+
+    @Override
     public T decode(Bytes document) {
         return read(valueReader, document);
     }
@@ -120,5 +149,27 @@ public final class JacksonCodec<T> implements ConfigCodec<T>, ValueCodec<T> {
             return "missing, or not a " + mismatch.getTargetType().getSimpleName();
         }
         return e.getCause() instanceof JsonParseException cause ? Documents.syntaxError(cause) : "does not fit";
+    }
+
+    /** Skips the first unknown properties. */
+private static final class SkipUnknown extends DeserializationProblemHandler {
+private int left;
+
+SkipUnknown(int count) {
+this.left = count;
+        }
+
+        @Override
+        public boolean handleUnknownProperty(
+                DeserializationContext context,
+                JsonParser parser,
+                JsonDeserializer<?> deserializer,
+                Object bean,
+                String name)
+                throws IOException {
+            if (left-- <= 0) { return false; }
+parser.skipChildren();
+            return true;
+        }
     }
 }

@@ -101,17 +101,17 @@ final class ConfigDeploymentTest extends RecipeContract {
     }
 
     @Test
-    void instanceThatStartsOnAnInvalidRevisionWaitsForARollback() {
+    void instanceThatIsBehindCatchesUpAfterARollback() {
         Quorate operator = open("operator");
         long good = publish(operator, 1);
         publish(operator, -1);
         ConfigWatcher<Limit> watcher = positiveLimit().start(open("a"));
         pass(30);
-        assertThat(status(operator).toString()).contains("a run none: max is not positive");
+        assertThat(status(operator).toString()).contains("a kept " + good + ": max is not positive");
 
         await(operator.configPublisher(NAME).rollbackToAsync(good, "ana"));
 
-        assertThat(await(watcher.awaitAsync(any -> true)).value()).isEqualTo(new Limit(1));
+        assertThat(await(watcher.awaitAsync(any -> any.revision() > good)).value()).isEqualTo(new Limit(1));
     }
 
     @Test
@@ -138,7 +138,7 @@ final class ConfigDeploymentTest extends RecipeContract {
     }
 
     @Test
-    void oldReleaseKeepsItsValueWhenANewKeyIsPublished() {
+    void oldReleaseIgnoresAndReportsANewKey() {
         Quorate client = open("old");
         publish(client, 1);
         ConfigWatcher<Limit> old = started(client, positiveLimit());
@@ -149,8 +149,8 @@ final class ConfigDeploymentTest extends RecipeContract {
         pass(1);
 
         assertThat(next.current().value()).isEqualTo(new Limits(5, 2));
-        assertThat(old.current().value()).isEqualTo(new Limit(1));
-        assertThat(status(client).toString()).contains("old kept", "min: unknown key");
+        assertThat(old.current().value()).isEqualTo(new Limit(5));
+assertThat(status(client).upToDate()).extracting(ConfigPublisher.Status.Instance::ignoredKeys).containsExactly(List.of("min"), List.of());
     }
 
     @Test
@@ -189,7 +189,7 @@ final class ConfigDeploymentTest extends RecipeContract {
 
     private long publish(Quorate client, int max) {
         return await(client.configPublisher(NAME)
-                        .publishAsync(ConfigUpdate.create().set("max", "" + max)))
+                        .publishAsync(ConfigUpdate.create().set("max", "" + max).force()))
                 .revision();
     }
 

@@ -252,11 +252,11 @@ final class ConfigOperatorTest extends RecipeContract {
     }
 
     private static Status.Instance instance(String owner, long revision, Optional<Status.Refusal> refusal) {
-        return new Status.Instance(owner, new SessionId(1), revision, Optional.empty(), refusal);
+        return new Status.Instance(owner, new SessionId(1), revision, Optional.empty(), refusal, List.of());
     }
 
     private long publish(Quorate client, ConfigUpdate update) {
-        long revision = await(client.configPublisher(NAME).publishAsync(update)).revision();
+        long revision = await(client.configPublisher(NAME).publishAsync(update.force())).revision();
         settle();
         return revision;
     }

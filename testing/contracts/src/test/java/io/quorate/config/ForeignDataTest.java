@@ -168,7 +168,7 @@ final class ForeignDataTest {
         for (int i = 0; i < 200; i++) {
             large = large.set("key" + i, "x");
         }
-        model.await(publisher.publishAsync(large));
+        model.await(publisher.publishAsync(large.force()));
     }
 
     private @Nullable Throwable failureOf(CompletableFuture<?> future) {

@@ -35,10 +35,10 @@ final class LastGoodFileTest {
     @SuppressWarnings("NullAway.Init")
     Path directory;
 
-    /** The published configuration may be good or bad, or there may be none: in each case the backend has answered. */
+    /** The published configuration may be good or bad, or there may be none. */
     @ParameterizedTest
     @ValueSource(strings = {"1", "-1", "many", ""})
-    void fileIsUsedOnlyIfTheBackendIsSilentBeyondTheDelay(String published) throws IOException {
+    void fileIsUsedOnlyIfTheBackendIsSilentOrInvalid(String published) throws IOException {
         for (long seed = 1; seed <= 40; seed++) {
             ModelFixture model = new ModelFixture(seed, Duration.ofMillis(2));
             RandomGenerator random = model.time().random();
@@ -58,7 +58,7 @@ final class LastGoodFileTest {
             model.time().advance(Duration.ofSeconds(10));
 
             List<Integer> expected = new ArrayList<>();
-            if (silence.compareTo(fallbackDelay) > 0) {
+            if (silence.compareTo(fallbackDelay) > 0 || !published.equals("1")) {
                 expected.add(IN_THE_FILE);
             }
             if (published.equals("1")) {
@@ -96,7 +96,7 @@ final class LastGoodFileTest {
                 default -> {
                     ConfigEntries entries = ConfigEntries.ofText(Map.of("max", "" + (i - 10)));
                     ConfigPublisher.Publication publication =
-                            model.await(client.configPublisher(NAME).publishAsync(ConfigUpdate.replaceAll(entries)));
+                            model.await(client.configPublisher(NAME).publishAsync(ConfigUpdate.replaceAll(entries).force()));
                     published.put(publication.revision(), entries);
                 }
             }

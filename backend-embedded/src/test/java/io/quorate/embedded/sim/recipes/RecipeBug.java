@@ -350,9 +350,7 @@ enum RecipeBug {
     /** A rollback keeps keys that were added later. */
     TAKING_BACK_KEEPS_NEWER_KEYS(
             Source.PUBLISHER,
-            "ConfigUpdate.replaceAll(content.entries())",
-            "content.entries().keys().stream().reduce(ConfigUpdate.create(),"
-                    + " (update, key) -> update.set(key, content.entries().text(key).orElse(\"\")), (one, other) -> one)"),
+            "update.applyTo(base)", "update.applyTo(before.entries().overriddenBy(base))"),
     /** An instance with an old state overwrites a newer one. */
     EPOCH_IS_NOT_GUARDED(Source.STATE_SYNC, "expected.modRevision()", "Op.ANY_REVISION"),
     /** The window of a killed process votes beside that of its successor. */
@@ -396,7 +394,7 @@ enum RecipeBug {
         static final String SETTING = "recipes/lease/SettingWatch.java";
         static final String RULE = "recipes/lease/GrantRule.java";
         static final String REVOCATION = "recipes/lease/Revocation.java";
-        static final String PUBLISHER = "recipes/config/TreePublisher.java";
+        static final String PUBLISHER = "recipes/config/Publish.java";
         static final String STATE_SYNC = "recipes/breaker/StateSync.java";
         static final String BREAKER_ENTRIES = "recipes/breaker/BreakerEntries.java";
         static final String PERMITS = "recipes/breaker/Permits.java";

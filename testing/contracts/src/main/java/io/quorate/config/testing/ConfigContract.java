@@ -244,11 +244,11 @@ public abstract class ConfigContract extends ConfigFaultContract {
                         ConfigUpdate.create()
                                 .set("max", "many")
                                 .set("maximum", "7")
-                                .remove("min"))
+                                .remove("min").force())
                 .revision();
         eventually(() -> rejections.size() == 1, "the first rejection arrives");
         assertThat(watcher.current()).isEqualTo(good);
-        long invalid = publish(client, ConfigUpdate.replaceAll(ConfigEntries.ofText(Map.of("min", "9", "max", "2"))))
+        long invalid = publish(client, ConfigUpdate.replaceAll(ConfigEntries.ofText(Map.of("min", "9", "max", "2"))).force())
                 .revision();
         eventually(() -> rejections.size() == 2, "the second rejection arrives");
         assertThat(watcher.current()).isEqualTo(good);
@@ -281,7 +281,7 @@ public abstract class ConfigContract extends ConfigFaultContract {
         List<Long> published = new ArrayList<>();
         for (int i = 1; i <= 10; i++) {
             int number = i;
-            long revision = publish(a, limits(1, 5).remove("try" + (i - 1)).set("try" + i, "1"))
+            long revision = publish(a, limits(9, 5).remove("try" + (i - 1)).set("try" + i, "1").force())
                     .revision();
             published.add(revision);
             eventually(() -> rejections.size() == number, "the rejection arrives");
@@ -290,14 +290,14 @@ public abstract class ConfigContract extends ConfigFaultContract {
                             .anyMatch(instance -> instance.refusal()
                                     .orElseThrow()
                                     .equals(new ConfigPublisher.Status.Refusal(
-                                            revision, "try" + number + ": unknown key; there are min, max, timeout"))),
+                                            revision, "min is above max; try" + number + ": unknown key; there are min, max, timeout"))),
                     "the publisher sees why");
         }
 
         assertThat(rejections).extracting(ConfigWatcher.Rejection::revision).isEqualTo(published);
         for (int i = 1; i <= 10; i++) {
             assertThat(rejections.get(i - 1).reasons())
-                    .containsExactly("try" + i + ": unknown key; there are min, max, timeout");
+                    .containsExactly("min is above max", "try" + i + ": unknown key; there are min, max, timeout");
         }
         assertThat(watcher.current().value()).isEqualTo(new Limits(1, 5, Duration.ofSeconds(30)));
     }
@@ -337,7 +337,7 @@ public abstract class ConfigContract extends ConfigFaultContract {
                 .require(limits -> limits.max() < 100, "this instance has not the memory for max")
                 .start(c));
 
-        long fresh = publish(a, limits(1, 500)).revision();
+        long fresh = publish(a, limits(1, 500).force()).revision();
         eventually(() -> status(publisher).upToDate().size() == 2, "two run it");
         eventually(() -> status(publisher).refusing().size() == 1, "one refused it");
 
@@ -362,7 +362,7 @@ public abstract class ConfigContract extends ConfigFaultContract {
         ConfigWatcher<Limits> watcher = limitsWatcher().start(a);
         ConfigSnapshot<Limits> good = first(watcher);
 
-        publish(a, ConfigUpdate.replaceAll(ConfigEntries.EMPTY));
+        await(session(a).commit(Commit.builder().delete(ROOT.child("min")).delete(ROOT.child("max")).build()));
 
         eventually(() -> watcher.rejection().isPresent(), "it is refused");
         assertThat(watcher.current()).isEqualTo(good);

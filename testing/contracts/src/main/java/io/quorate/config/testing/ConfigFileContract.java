@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Contract of the last good file and the override file. Part of {@link ConfigContract}. */
-abstract class ConfigFileContract extends ConfigPublisherContract {
+abstract class ConfigFileContract extends ConfigRolloutContract {
 
     @TempDir
     @SuppressWarnings("NullAway.Init")
@@ -95,7 +95,7 @@ abstract class ConfigFileContract extends ConfigPublisherContract {
         publish(writer, limits(1, 5));
         ConfigWatcher<Limits> watcher = limitsWatcher().lastGoodFile(file).start(writer);
         first(watcher);
-        publish(writer, limits(9, 5));
+        publish(writer, limits(9, 5).force());
         eventually(() -> watcher.rejection().isPresent(), "it is refused");
         await(writer.closeAsync());
 

@@ -1,0 +1,54 @@
+package io.quorate.config;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/** Collects how a codec uses the keys of one configuration. */
+final class KeyUsage implements ConfigCodec.KeyReport {
+
+    private final SortedMap<String, String> unknown = new TreeMap<>();
+    private final Set<String> plain = new HashSet<>();
+    private final Set<String> secret = new HashSet<>();
+
+    @Override
+    public void unknown(String key, String reason) {
+        unknown.put(key, requireNonNull(reason, "reason"));
+    }
+
+    @Override
+    public void plain(String key) {
+        plain.add(key);
+    }
+
+    @Override
+    public void secret(String key) {
+        secret.add(key);
+    }
+
+    /** Returns the reason for each unknown key. */
+    SortedMap<String, String> unknownKeys() {
+        return unknown;
+    }
+
+    /** Returns a problem for each unknown key that meets a condition. */
+    List<String> problems(Predicate<String> condition) {
+        return unknown.keySet().stream()
+                .filter(condition)
+                .map(key -> key + ": " + unknown.get(key))
+                .toList();
+    }
+
+    boolean isPlain(String key) {
+        return plain.contains(key);
+    }
+
+    boolean isSecret(String key) {
+        return secret.contains(key);
+    }
+}
