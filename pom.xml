@@ -116,6 +116,8 @@
     <postgresql.version>42.7.15</postgresql.version>
     <slf4j.version>2.0.20</slf4j.version>
     <spring-boot.version>4.2.0</spring-boot.version>
+    <!-- The version of Spring Cloud Commons for that version of Spring Boot. -->
+    <spring-cloud.version>5.1.0</spring-cloud.version>
     <spring.version>7.1.0</spring.version>
     <zookeeper.version>3.9.7</zookeeper.version>
   </properties>

@@ -17,6 +17,7 @@
   <properties>
     <!-- The module is compiled against this version, and its tests run on it and on spring-boot.version, which can be 4.0.0 or newer. -->
     <spring-boot.oldest>3.5.16</spring-boot.oldest>
+    <spring-cloud.oldest>4.3.3</spring-cloud.oldest>
     <!-- What that version brings. -->
     <micrometer.version>1.15.12</micrometer.version>
     <!-- Spring 6 has annotations whose own annotations are not on the class path. -->
@@ -138,6 +139,18 @@
       <artifactId>jakarta.validation-api</artifactId>
       <optional>true</optional>
     </dependency>
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-commons</artifactId>
+      <version>${spring-cloud.oldest}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-context</artifactId>
+      <version>${spring-cloud.oldest}</version>
+      <optional>true</optional>
+    </dependency>
 
     <dependency>
       <groupId>com.zaxxer</groupId>
@@ -252,6 +265,16 @@
                   <groupId>org.springframework.boot</groupId>
                   <artifactId>spring-boot-jdbc</artifactId>
                   <version>${spring-boot.version}</version>
+                </additionalClasspathDependency>
+                <additionalClasspathDependency>
+                  <groupId>org.springframework.cloud</groupId>
+                  <artifactId>spring-cloud-commons</artifactId>
+                  <version>${spring-cloud.version}</version>
+                </additionalClasspathDependency>
+                <additionalClasspathDependency>
+                  <groupId>org.springframework.cloud</groupId>
+                  <artifactId>spring-cloud-context</artifactId>
+                  <version>${spring-cloud.version}</version>
                 </additionalClasspathDependency>
                 <additionalClasspathDependency>
                   <groupId>org.springframework.boot</groupId>
