@@ -1,16 +1,14 @@
 package io.quorate.cli;
 
-import java.util.Locale;
-import io.quorate.config.ConfigRefusedException;
-import io.quorate.config.ConfigCheck;
-import picocli.CommandLine.Mixin;
 import io.quorate.Quorate;
+import io.quorate.config.ConfigCheck;
 import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigEntries;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigPublisher.Content;
 import io.quorate.config.ConfigPublisher.Publication;
 import io.quorate.config.ConfigPublisher.Status;
+import io.quorate.config.ConfigRefusedException;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
 import io.quorate.internal.PlainText;
@@ -22,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -29,6 +28,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -123,7 +123,9 @@ final class ConfigCommand implements Runnable {
         }
     }
 
-    @Command(description = "Changes keys in one step, if the running instances accept that. Otherwise the exit status is 1.")
+    @Command(
+            description =
+                    "Changes keys in one step, if the running instances accept that. Otherwise the exit status is 1.")
     int publish(
             @Parameters(paramLabel = "NAME", description = NAME) String name,
             @Parameters(index = "1..*", arity = "0..*", paramLabel = "KEY=VALUE", description = "The keys to set.")
@@ -149,8 +151,14 @@ final class ConfigCommand implements Runnable {
                             defaultValue = "",
                             description = "The reason, for the history.")
                     String reason,
-@Option(names = "--for-later-release", paramLabel = "KEY", description = "A key that no running instance needs to know.") @Nullable List<String> laterKeys,
-@Mixin RolloutOptions rollout) throws InterruptedException, IOException {
+            @Option(
+                            names = "--for-later-release",
+                            paramLabel = "KEY",
+                            description = "A key that no running instance needs to know.")
+                    @Nullable
+                    List<String> laterKeys,
+            @Mixin RolloutOptions rollout)
+            throws InterruptedException, IOException {
         ConfigUpdate update =
                 document == null ? ConfigUpdate.create() : ConfigUpdate.document(read(document, PlainText::decode));
         Map<String, String> set = new HashMap<>(file == null ? Map.of() : read(file, PlainText::parseProperties));
@@ -170,9 +178,9 @@ final class ConfigCommand implements Runnable {
             update = update.on(revision);
         }
         for (String key : laterKeys == null ? List.<String>of() : laterKeys) {
-update = update.forLaterRelease(key);
-}
-return send(name, update.requireAnswer(), rollout);
+            update = update.forLaterRelease(key);
+        }
+        return send(name, update.requireAnswer(), rollout);
     }
 
     private static Map<String, String> values(List<String> pairs) {
@@ -201,67 +209,78 @@ return send(name, update.requireAnswer(), rollout);
     }
 
     private int send(String name, ConfigUpdate change, RolloutOptions rollout) throws InterruptedException {
-ConfigUpdate update = rollout.applyTo(change.by(System.getProperty("user.name")));
-try (Quorate quorate = parent.open()) {
-    ConfigPublisher publisher = quorate.configPublisher(name);
-    if (rollout.isDryRun()) {
-        return notPublished(publisher.check(update));
+        ConfigUpdate update = rollout.applyTo(change.by(System.getProperty("user.name")));
+        try (Quorate quorate = parent.open()) {
+            ConfigPublisher publisher = quorate.configPublisher(name);
+            if (rollout.isDryRun()) {
+                return notPublished(publisher.check(update));
+            }
+            Publication publication = publisher.publish(update);
+            Map<String, Object> row = row(publication);
+            row.put("canary", rollout.isCanary());
+            publication.check().ifPresent(check -> row.put("check", row(check)));
+            publication.check().ifPresent(this::explain);
+            parent.output()
+                    .line(
+                            (rollout.isCanary() ? "published canary " : "published revision ") + publication.revision(),
+                            row);
+            return 0;
+        } catch (ConfigRefusedException e) {
+            return notPublished(e.check());
+        }
     }
-    Publication publication = publisher.publish(update);
-    Map<String, Object> row = row(publication);
-    row.put("canary", rollout.isCanary());
-    publication.check().ifPresent(check -> row.put("check", row(check)));
-    publication.check().ifPresent(this::explain);
-    parent.output().line((rollout.isCanary() ? "published canary " : "published revision ") + publication.revision(), row);
-    return 0;
-} catch (ConfigRefusedException e) {
-    return notPublished(e.check());
-}
-}
 
-private int notPublished(ConfigCheck check) {
-explain(check);
-parent.output().line("nothing was published", Map.of("check", row(check)));
-return check.isAccepted() ? 0 : 1;
-}
+    private int notPublished(ConfigCheck check) {
+        explain(check);
+        parent.output().line("nothing was published", Map.of("check", row(check)));
+        return check.isAccepted() ? 0 : 1;
+    }
 
-/** Prints the answers to the standard error, so that the standard output is one line for scripts. */
-private void explain(ConfigCheck check) {
-List<String> lines = new ArrayList<>();
-if (check.isAccepted()) {
-    lines.add(check.toString());
-    check.answers().stream().filter(answer -> !answer.unknownKeys().isEmpty())
-        .forEach(answer -> lines.add(answer.owner() + " ignores " + answer.unknownKeys().keySet()));
-} else {
-    check.reasons().forEach(reason -> lines.add("refused: " + reason));
-    check.silent().forEach(owner -> lines.add(owner + " did not answer"));
-    lines.add("correct the change, mark a new key with --for-later-release, or skip the check with --force");
-}
-lines.forEach(line -> spec.commandLine().getErr().println(Output.escaped(line)));
-}
+    /** Prints the answers to the standard error, so that the standard output is one line for scripts. */
+    private void explain(ConfigCheck check) {
+        List<String> lines = new ArrayList<>();
+        if (check.isAccepted()) {
+            lines.add(check.toString());
+            check.answers().stream()
+                    .filter(answer -> !answer.unknownKeys().isEmpty())
+                    .forEach(answer -> lines.add(
+                            answer.owner() + " ignores " + answer.unknownKeys().keySet()));
+        } else {
+            check.reasons().forEach(reason -> lines.add("refused: " + reason));
+            check.silent().forEach(owner -> lines.add(owner + " did not answer"));
+            lines.add("correct the change, mark a new key with --for-later-release, or skip the check with --force");
+        }
+        lines.forEach(line -> spec.commandLine().getErr().println(Output.escaped(line)));
+    }
 
-@Command(description = "Publishes the canary to all instances, or with --canary to further ones.")
-int promote(@Parameters(paramLabel = "NAME", description = NAME) String name,
-    @Parameters(paramLabel = "REVISION", description = "The canary, as quorate config status shows it.") long revision,
-    @Mixin RolloutOptions rollout) throws InterruptedException {
-return send(name, ConfigUpdate.promote(revision).requireAnswer(), rollout);
-}
+    @Command(description = "Publishes the canary to all instances, or with --canary to further ones.")
+    int promote(
+            @Parameters(paramLabel = "NAME", description = NAME) String name,
+            @Parameters(paramLabel = "REVISION", description = "The canary, as quorate config status shows it.")
+                    long revision,
+            @Mixin RolloutOptions rollout)
+            throws InterruptedException {
+        return send(name, ConfigUpdate.promote(revision).requireAnswer(), rollout);
+    }
 
-@Command(description = "Ends the canary. The exit status is 1 if there is none.")
-int withdraw(@Parameters(paramLabel = "NAME", description = NAME) String name) throws InterruptedException {
-try (Quorate quorate = parent.open()) {
-boolean wasRunning = quorate.configPublisher(name).withdrawCanary();
-parent.output().line(wasRunning ? "withdrew the canary" : "no canary is running", Map.of("withdrawn", wasRunning));
-return wasRunning ? 0 : 1;
-}
-}
+    @Command(description = "Ends the canary. The exit status is 1 if there is none.")
+    int withdraw(@Parameters(paramLabel = "NAME", description = NAME) String name) throws InterruptedException {
+        try (Quorate quorate = parent.open()) {
+            boolean wasRunning = quorate.configPublisher(name).withdrawCanary();
+            parent.output()
+                    .line(wasRunning ? "withdrew the canary" : "no canary is running", Map.of("withdrawn", wasRunning));
+            return wasRunning ? 0 : 1;
+        }
+    }
 
     @Command(description = "Publishes the configuration of an earlier revision again.")
     int rollback(
             @Parameters(paramLabel = "NAME", description = NAME) String name,
             @Parameters(paramLabel = "REVISION", description = "A revision that quorate config history shows.")
-                    long revision, @Mixin RolloutOptions rollout) throws InterruptedException {
-return send(name, ConfigUpdate.rollbackTo(revision), rollout);
+                    long revision,
+            @Mixin RolloutOptions rollout)
+            throws InterruptedException {
+        return send(name, ConfigUpdate.rollbackTo(revision), rollout);
     }
 
     @Command(description = "Shows the latest publications, the newest first.")
@@ -276,15 +295,17 @@ return send(name, ConfigUpdate.rollbackTo(revision), rollout);
     }
 
     private static Map<String, Object> row(ConfigCheck check) {
-Map<String, Object> row = new LinkedHashMap<>();
-row.put("accepted", check.isAccepted());
-row.put("reasons", check.reasons());
-row.put("answered", check.answers().stream().map(ConfigCheck.Answer::owner).toList());
-row.put("silent", check.silent());
-return row;
-}
+        Map<String, Object> row = new LinkedHashMap<>();
+        row.put("accepted", check.isAccepted());
+        row.put("reasons", check.reasons());
+        row.put(
+                "answered",
+                check.answers().stream().map(ConfigCheck.Answer::owner).toList());
+        row.put("silent", check.silent());
+        return row;
+    }
 
-private static Map<String, Object> row(Publication publication) {
+    private static Map<String, Object> row(Publication publication) {
         Map<String, Object> row = new LinkedHashMap<>();
         row.put("revision", publication.revision());
         row.put("published", publication.publishedAt());
@@ -335,9 +356,14 @@ private static Map<String, Object> row(Publication publication) {
             Status status = quorate.configPublisher(name).status();
             parent.output()
                     .rows(status.instances().stream().map(ConfigCommand::row).toList());
-            status.canary().ifPresent(canary -> spec.commandLine().getErr().println(Output.escaped("canary " + canary.revision() + " by " + canary.author() + " is for " + canary.instances())));
-boolean areCurrent = status.upToDate().size() + status.onCanary().size() == status.instances().size();
-return areCurrent && status.refusing().isEmpty() ? 0 : 1;
+            status.canary()
+                    .ifPresent(canary -> spec.commandLine()
+                            .getErr()
+                            .println(Output.escaped("canary " + canary.revision() + " by " + canary.author()
+                                    + " is for " + canary.instances())));
+            boolean areCurrent = status.upToDate().size() + status.onCanary().size()
+                    == status.instances().size();
+            return areCurrent && status.refusing().isEmpty() ? 0 : 1;
         }
     }
 
@@ -345,9 +371,13 @@ return areCurrent && status.refusing().isEmpty() ? 0 : 1;
         Map<String, Object> row = new LinkedHashMap<>();
         row.put("instance", instance.owner());
         row.put("revision", instance.revision() < 0 ? "none" : instance.revision());
-        row.put("from", instance.origin().map(origin -> origin.name().toLowerCase(Locale.ROOT).replace('_', '-')).orElse(""));
-row.put("ignores", String.join(",", instance.ignoredKeys()));
-row.put(
+        row.put(
+                "from",
+                instance.origin()
+                        .map(origin -> origin.name().toLowerCase(Locale.ROOT).replace('_', '-'))
+                        .orElse(""));
+        row.put("ignores", String.join(",", instance.ignoredKeys()));
+        row.put(
                 "refuses",
                 instance.refusal()
                         .map(Status.Refusal::revision)

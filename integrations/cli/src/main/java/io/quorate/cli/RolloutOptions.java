@@ -1,12 +1,13 @@
 package io.quorate.cli;
 
-import java.util.ArrayList;
-import java.util.regex.Pattern;
-import java.time.Duration;
 import io.quorate.config.ConfigUpdate;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
+
 /** The options that say how an update of a configuration reaches the instances. */
 final class RolloutOptions {
 
@@ -18,10 +19,17 @@ final class RolloutOptions {
     @Option(names = "--force", description = "Publishes without asking the instances, and ends a running canary.")
     private boolean isForced;
 
-    @Option(names = "--check-timeout", paramLabel = "TIME", defaultValue = "5s", description = "How long the instances may take to answer. The default is 5s.")
+    @Option(
+            names = "--check-timeout",
+            paramLabel = "TIME",
+            defaultValue = "5s",
+            description = "How long the instances may take to answer. The default is 5s.")
     private Duration timeout = Duration.ZERO;
 
-    @Option(names = "--canary", paramLabel = "INSTANCE", description = "Publishes only to this instance, or to a share such as 10%%. Repeat it for more names.")
+    @Option(
+            names = "--canary",
+            paramLabel = "INSTANCE",
+            description = "Publishes only to this instance, or to a share such as 10%%. Repeat it for more names.")
     private List<String> canary = new ArrayList<>();
 
     boolean isDryRun() {
@@ -42,6 +50,8 @@ final class RolloutOptions {
             return checked;
         }
         Matcher share = SHARE.matcher(String.join(" ", canary));
-        return share.matches() ? checked.asCanaryForPercent(Integer.parseInt(share.group(1))) : checked.asCanaryFor(canary);
+        return share.matches()
+                ? checked.asCanaryForPercent(Integer.parseInt(share.group(1)))
+                : checked.asCanaryFor(canary);
     }
 }

@@ -1,6 +1,5 @@
 package io.quorate.cli;
 
-import io.quorate.config.ConfigWatcher;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,6 +9,7 @@ import io.quorate.Subscription;
 import io.quorate.Watcher;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.config.ConfigEntries;
+import io.quorate.config.ConfigWatcher;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.EnsembleMember;
 import io.quorate.embedded.MemberOptions;
@@ -324,37 +324,55 @@ final class QuorateCommandTest {
         assertThat(out).contains("none", "limit");
     }
 
-@Test
-void runningInstancesCheckAChange() throws Exception {
-assertThat(runHere("config", "publish", "shop", "limit=1")).isZero();
-assertThat(err).contains("no instance is running");
-client.watchConfig("shop", Shop.class).await(WAIT_LIMIT);
+    @Test
+    void runningInstancesCheckAChange() throws Exception {
+        assertThat(runHere("config", "publish", "shop", "limit=1")).isZero();
+        assertThat(err).contains("no instance is running");
+        client.watchConfig("shop", Shop.class).await(WAIT_LIMIT);
 
-assertThat(runHere("config", "publish", "shop", "limti=2", "--check-timeout=2m")).isEqualTo(1);
-assertThat(err).contains(client.context().ownerName() + ": limti: unknown key; there are limit");
-assertThat(runHere("config", "publish", "shop", "limit=2", "--dry-run", "--json")).isZero();
-assertThat(out).contains("\"accepted\":true");
-assertThat(client.configPublisher("shop").history()).hasSize(1);
-assertThat(runHere("config", "publish", "shop", "tax=2", "--for-later-release", "tax")).isZero();
-assertThat(err).contains("ignores [tax]");
-assertThat(runHere("config", "publish", "shop", "limit=many", "--force")).isZero();
-}
+        assertThat(runHere("config", "publish", "shop", "limti=2", "--check-timeout=2m"))
+                .isEqualTo(1);
+        assertThat(err).contains(client.context().ownerName() + ": limti: unknown key; there are limit");
+        assertThat(runHere("config", "publish", "shop", "limit=2", "--dry-run", "--json"))
+                .isZero();
+        assertThat(out).containsIgnoringWhitespaces("\"accepted\": true");
+        assertThat(client.configPublisher("shop").history()).hasSize(1);
+        assertThat(runHere("config", "publish", "shop", "tax=2", "--for-later-release", "tax"))
+                .isZero();
+        assertThat(err).contains("ignores [tax]");
+        assertThat(runHere("config", "publish", "shop", "limit=many", "--force"))
+                .isZero();
+    }
 
-@Test
-void canaryIsWithdrawnOrPromoted() throws Exception {
-assertThat(runHere("config", "publish", "shop", "limit=1")).isZero();
-ConfigWatcher<Shop> watcher = client.watchConfig("shop", Shop.class);
-watcher.await(WAIT_LIMIT);
+    @Test
+    void canaryIsWithdrawnOrPromoted() throws Exception {
+        assertThat(runHere("config", "publish", "shop", "limit=1")).isZero();
+        ConfigWatcher<Shop> watcher = client.watchConfig("shop", Shop.class);
+        watcher.await(WAIT_LIMIT);
 
-assertThat(runHere("config", "publish", "shop", "limit=2", "--canary", "10%")).isZero();
-await().atMost(WAIT_LIMIT).until(() -> runHere("config", "status", "shop") == 0 && out.contains("canary"));
-assertThat(runHere("config", "withdraw", "shop")).isZero();
-assertThat(runHere("config", "withdraw", "shop")).isEqualTo(1);
-assertThat(runHere("config", "publish", "shop", "limit=3", "--canary", client.context().ownerName())).isZero();
-assertThat(runHere("config", "promote", "shop", out.replace("published canary", "").strip())).isZero();
+        assertThat(runHere("config", "publish", "shop", "limit=2", "--canary", "10%"))
+                .isZero();
+        await().atMost(WAIT_LIMIT).until(() -> runHere("config", "status", "shop") == 0 && out.contains("canary"));
+        assertThat(runHere("config", "withdraw", "shop")).isZero();
+        assertThat(runHere("config", "withdraw", "shop")).isEqualTo(1);
+        assertThat(runHere(
+                        "config",
+                        "publish",
+                        "shop",
+                        "limit=3",
+                        "--canary",
+                        client.context().ownerName()))
+                .isZero();
+        assertThat(runHere(
+                        "config",
+                        "promote",
+                        "shop",
+                        out.replace("published canary", "").strip()))
+                .isZero();
 
-assertThat(client.configPublisher("shop").current().entries().text("limit")).contains("3");
-}
+        assertThat(client.configPublisher("shop").current().entries().text("limit"))
+                .contains("3");
+    }
 
     @Test
     void jobIsShownPausedRunAndResumed() throws Exception {

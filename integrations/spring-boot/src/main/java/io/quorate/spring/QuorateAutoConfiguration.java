@@ -47,6 +47,7 @@ import org.springframework.core.env.Environment;
 @Import({
     MemberConfiguration.class,
     PostgresConfiguration.class,
+    ImportConfiguration.class,
     MetricsConfiguration.OfClient.class,
     MetricsConfiguration.OfMember.class,
     HealthOfBoot3.class,

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 final class Documents {
 
     /** Each unknown property costs one pass over the document. Further ones are ignored without a report. */
-static final int MAX_UNKNOWN = 100;
+    static final int MAX_UNKNOWN = 100;
 
-private Documents() {}
+    private Documents() {}
 
     /**
      * Returns the document that a configuration consists of.

@@ -75,28 +75,28 @@ public final class Jackson3Codec<T> implements ConfigCodec<T>, ValueCodec<T> {
     @Override
     public T decode(ConfigEntries entries, KeyReport keys) {
         Bytes document = Documents.only(entries);
-int unknown = 0;
-while (unknown < Documents.MAX_UNKNOWN && reportUnknown(document, unknown, keys)) {
-unknown++;
-}
-T value = read(reader.without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES), document);
-Documents.report(entries, type, unknown > 0, keys);
-return value;
-}
+        int unknown = 0;
+        while (unknown < Documents.MAX_UNKNOWN && reportUnknown(document, unknown, keys)) {
+            unknown++;
+        }
+        T value = read(reader.without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES), document);
+        Documents.report(entries, type, unknown > 0, keys);
+        return value;
+    }
 
-/** Reports the next unknown property after some, if there is one. Only Jackson's exception has the right path. */
-private boolean reportUnknown(Bytes document, int skipped, KeyReport keys) {
-try {
-reader.withHandler(new SkipUnknown(skipped)).readValue(PlainText.document(document.toByteArray()));
-return false;
-} catch (UnrecognizedPropertyException e) {
-Documents.reportUnknown(path(e), e.getKnownPropertyIds(), keys);
-return true;
-} catch (JacksonException e) {
-// The caller reads the document again, and reports this error.
-return false;
-}
-}
+    /** Reports the next unknown property after some, if there is one. Only Jackson's exception has the right path. */
+    private boolean reportUnknown(Bytes document, int skipped, KeyReport keys) {
+        try {
+            reader.withHandler(new SkipUnknown(skipped)).readValue(PlainText.document(document.toByteArray()));
+            return false;
+        } catch (UnrecognizedPropertyException e) {
+            Documents.reportUnknown(path(e), e.getKnownPropertyIds(), keys);
+            return true;
+        } catch (JacksonException e) {
+            // The caller reads the document again, and reports this error.
+            return false;
+        }
+    }
 
     @Override
     public T decode(Bytes document) {
@@ -144,11 +144,11 @@ return false;
     }
 
     /** Skips the first unknown properties. */
-private static final class SkipUnknown extends DeserializationProblemHandler {
-private int left;
+    private static final class SkipUnknown extends DeserializationProblemHandler {
+        private int left;
 
-SkipUnknown(int count) {
-this.left = count;
+        SkipUnknown(int count) {
+            this.left = count;
         }
 
         @Override
@@ -158,8 +158,10 @@ this.left = count;
                 ValueDeserializer<?> deserializer,
                 Object bean,
                 String name) {
-            if (left-- <= 0) { return false; }
-parser.skipChildren();
+            if (left-- <= 0) {
+                return false;
+            }
+            parser.skipChildren();
             return true;
         }
     }

@@ -83,28 +83,28 @@ public final class JacksonCodec<T> implements ConfigCodec<T>, ValueCodec<T> {
     @Override
     public T decode(ConfigEntries entries, KeyReport keys) {
         Bytes document = Documents.only(entries);
-int unknown = 0;
-while (unknown < Documents.MAX_UNKNOWN && reportUnknown(document, unknown, keys)) {
-unknown++;
-}
-T value = read(reader.without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES), document);
-Documents.report(entries, type, unknown > 0, keys);
-return value;
-}
+        int unknown = 0;
+        while (unknown < Documents.MAX_UNKNOWN && reportUnknown(document, unknown, keys)) {
+            unknown++;
+        }
+        T value = read(reader.without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES), document);
+        Documents.report(entries, type, unknown > 0, keys);
+        return value;
+    }
 
-/** Reports the next unknown property after some, if there is one. Only Jackson's exception has the right path. */
-private boolean reportUnknown(Bytes document, int skipped, KeyReport keys) {
-try {
-reader.withHandler(new SkipUnknown(skipped)).readValue(PlainText.document(document.toByteArray()));
-return false;
-} catch (UnrecognizedPropertyException e) {
-Documents.reportUnknown(path(e), e.getKnownPropertyIds(), keys);
-return true;
-} catch (IOException e) {
-// The caller reads the document again, and reports this error.
-return false;
-}
-}
+    /** Reports the next unknown property after some, if there is one. Only Jackson's exception has the right path. */
+    private boolean reportUnknown(Bytes document, int skipped, KeyReport keys) {
+        try {
+            reader.withHandler(new SkipUnknown(skipped)).readValue(PlainText.document(document.toByteArray()));
+            return false;
+        } catch (UnrecognizedPropertyException e) {
+            Documents.reportUnknown(path(e), e.getKnownPropertyIds(), keys);
+            return true;
+        } catch (IOException e) {
+            // The caller reads the document again, and reports this error.
+            return false;
+        }
+    }
 
     @Override
     public T decode(Bytes document) {
@@ -152,11 +152,11 @@ return false;
     }
 
     /** Skips the first unknown properties. */
-private static final class SkipUnknown extends DeserializationProblemHandler {
-private int left;
+    private static final class SkipUnknown extends DeserializationProblemHandler {
+        private int left;
 
-SkipUnknown(int count) {
-this.left = count;
+        SkipUnknown(int count) {
+            this.left = count;
         }
 
         @Override
@@ -167,8 +167,10 @@ this.left = count;
                 Object bean,
                 String name)
                 throws IOException {
-            if (left-- <= 0) { return false; }
-parser.skipChildren();
+            if (left-- <= 0) {
+                return false;
+            }
+            parser.skipChildren();
             return true;
         }
     }

@@ -1,7 +1,5 @@
 package io.quorate.config.jackson;
 
-import java.util.ArrayList;
-import io.quorate.config.Secret;
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -13,9 +11,11 @@ import io.quorate.Bytes;
 import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigEntries;
 import io.quorate.config.InvalidConfigException;
+import io.quorate.config.Secret;
 import io.quorate.value.ValueCodec;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -126,31 +126,36 @@ final class JacksonCodecTest {
     }
 
     @Test
-void watcherIgnoresAndReportsUnknownProperties() {
-    Reports reports = new Reports();
-    String document = """
+    void watcherIgnoresAndReportsUnknownProperties() {
+        Reports reports = new Reports();
+        String document = """
         {"early": {"a": [1]}, "pool": {"first": 1, "maxSize": 3, "hosts": [], "last": [2]},
          "name": "shop", "late": 1}""";
 
-    App app = codec.decode(ConfigEntries.ofText(Map.of("app", document)), reports);
+        App app = codec.decode(ConfigEntries.ofText(Map.of("app", document)), reports);
 
-    assertThat(app).isEqualTo(new App("shop", new Pool(3, List.of())));
-    assertThat(reports.lines).containsExactlyInAnyOrder("early: unknown key; there are name, pool", "late: unknown key; there are name, pool",
-        "pool/first: unknown key; there are hosts, maxSize", "pool/last: unknown key; there are hosts, maxSize");
-}
+        assertThat(app).isEqualTo(new App("shop", new Pool(3, List.of())));
+        assertThat(reports.lines)
+                .containsExactlyInAnyOrder(
+                        "early: unknown key; there are name, pool",
+                        "late: unknown key; there are name, pool",
+                        "pool/first: unknown key; there are hosts, maxSize",
+                        "pool/last: unknown key; there are hosts, maxSize");
+    }
 
-@Test
-void documentIsPlainOnlyIfItsTypeHasNoSecret() {
-    record Login(Map<String, Secret> passwords) {}
-    Reports reports = new Reports();
+    @Test
+    void documentIsPlainOnlyIfItsTypeHasNoSecret() {
+        record Login(Map<String, Secret> passwords) {}
+        Reports reports = new Reports();
 
-    codec.decode(ConfigEntries.ofText(Map.of("app", "{\"name\": \"a\", \"pool\": null}")), reports);
-    JacksonCodec.of(new ObjectMapper(), Login.class).decode(ConfigEntries.ofText(Map.of("login", "{\"passwords\": {}}")), reports);
+        codec.decode(ConfigEntries.ofText(Map.of("app", "{\"name\": \"a\", \"pool\": null}")), reports);
+        JacksonCodec.of(new ObjectMapper(), Login.class)
+                .decode(ConfigEntries.ofText(Map.of("login", "{\"passwords\": {}}")), reports);
 
-    assertThat(reports.lines).containsExactly("app: plain", "login: secret");
-}
+        assertThat(reports.lines).containsExactly("app: plain", "login: secret");
+    }
 
-@Test
+    @Test
     void moreThanOneEntryIsNoDocument() {
         assertThatThrownBy(() -> codec.decode(ConfigEntries.ofText(Map.of("a", "{}", "b", "{}"))))
                 .hasMessageContaining("[a, b]");
@@ -164,13 +169,22 @@ void documentIsPlainOnlyIfItsTypeHasNoSecret() {
         return codec.decode(ConfigEntries.ofText(Map.of("app.json", document)));
     }
 
-private static final class Reports implements ConfigCodec.KeyReport {
-final List<String> lines = new ArrayList<>();
+    private static final class Reports implements ConfigCodec.KeyReport {
+        final List<String> lines = new ArrayList<>();
 
-@Override public void unknown(String key, String reason) { lines.add(key + ": " + reason); }
+        @Override
+        public void unknown(String key, String reason) {
+            lines.add(key + ": " + reason);
+        }
 
-@Override public void plain(String key) { lines.add(key + ": plain"); }
+        @Override
+        public void plain(String key) {
+            lines.add(key + ": plain");
+        }
 
-@Override public void secret(String key) { lines.add(key + ": secret"); }
-}
+        @Override
+        public void secret(String key) {
+            lines.add(key + ": secret");
+        }
+    }
 }

@@ -111,7 +111,8 @@ final class ConfigDeploymentTest extends RecipeContract {
 
         await(operator.configPublisher(NAME).rollbackToAsync(good, "ana"));
 
-        assertThat(await(watcher.awaitAsync(any -> any.revision() > good)).value()).isEqualTo(new Limit(1));
+        assertThat(await(watcher.awaitAsync(any -> any.revision() > good)).value())
+                .isEqualTo(new Limit(1));
     }
 
     @Test
@@ -150,7 +151,9 @@ final class ConfigDeploymentTest extends RecipeContract {
 
         assertThat(next.current().value()).isEqualTo(new Limits(5, 2));
         assertThat(old.current().value()).isEqualTo(new Limit(5));
-assertThat(status(client).upToDate()).extracting(ConfigPublisher.Status.Instance::ignoredKeys).containsExactly(List.of("min"), List.of());
+        assertThat(status(client).upToDate())
+                .extracting(ConfigPublisher.Status.Instance::ignoredKeys)
+                .containsExactly(List.of("min"), List.of());
     }
 
     @Test

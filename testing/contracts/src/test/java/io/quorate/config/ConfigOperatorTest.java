@@ -256,7 +256,8 @@ final class ConfigOperatorTest extends RecipeContract {
     }
 
     private long publish(Quorate client, ConfigUpdate update) {
-        long revision = await(client.configPublisher(NAME).publishAsync(update.force())).revision();
+        long revision =
+                await(client.configPublisher(NAME).publishAsync(update.force())).revision();
         settle();
         return revision;
     }

@@ -1,25 +1,27 @@
 package io.quorate.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.quorate.Quorate;
-import java.time.Duration;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import io.quorate.config.ConfigSnapshot.Origin;
 import io.quorate.spi.testing.BackendFixture;
 import io.quorate.spi.testing.ModelFixture;
 import io.quorate.testing.RecipeContract;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
-import java.util.concurrent.CompletableFuture;
-import java.io.IOException;
-import java.util.concurrent.Executor;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.quorate.config.ConfigSnapshot.Origin;
+
 /** Checks, canaries and starts in virtual time, with silent instances, competing publishers and odd histories. */
 @ParameterizedClass
 @MethodSource("io.quorate.support.Seeds#ofContracts")
@@ -27,10 +29,11 @@ final class ConfigRolloutTest extends RecipeContract {
 
     private static final String NAME = "shop";
 
-    record Limits(@DefaultValue("1") int min, @DefaultValue("10") int max) {}
+    record Limits(
+            @DefaultValue("1") int min, @DefaultValue("10") int max) {}
 
     private final ModelFixture model;
-private final CompletableFuture<Boolean> end = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> end = new CompletableFuture<>();
 
     @SuppressWarnings("NullAway.Init")
     private ConfigPublisher publisher;
@@ -44,27 +47,32 @@ private final CompletableFuture<Boolean> end = new CompletableFuture<>();
         return model;
     }
 
-@AfterEach void resumeCallbacks() { end.complete(true); }
+    @AfterEach
+    void resumeCallbacks() {
+        end.complete(true);
+    }
 
-@BeforeEach
+    @BeforeEach
     void openPublisher() {
         publisher = open("operator").configPublisher(NAME);
     }
 
     @Test
     void resultSaysThatNoInstanceIsRunning() {
-        assertThat(publish(max(5).requireAnswer()).check().orElseThrow()).hasToString("no instance is running, so none has checked it");
+        assertThat(publish(max(5).requireAnswer()).check().orElseThrow())
+                .hasToString("no instance is running, so none has checked it");
     }
 
     @Test
     void silentInstanceIsNamedAndDoesNotStopThePublish() {
         startHanging("b");
-        assertThatThrownBy(() -> publish(max(5).requireAnswer())).hasMessageContaining("no instance has checked it in time; b did not answer");
+        assertThatThrownBy(() -> publish(max(5).requireAnswer()))
+                .hasMessageContaining("no instance has checked it in time; b did not answer");
         start("a");
 
-        assertThat(publish(max(5).requireAnswer()).check().orElseThrow()).hasToString("1 of 2 instances accept it; b did not answer");
+        assertThat(publish(max(5).requireAnswer()).check().orElseThrow())
+                .hasToString("1 of 2 instances accept it; b did not answer");
         assertThatThrownBy(() -> publish(max(0))).hasMessageContaining("a: min is above max");
-        
     }
 
     @Test
@@ -96,7 +104,8 @@ private final CompletableFuture<Boolean> end = new CompletableFuture<>();
         var second = publisher.publishAsync(ConfigUpdate.create().set("min", "6"));
         settle();
 
-        assertThat(List.of(first.isCompletedExceptionally(), second.isCompletedExceptionally())).containsExactlyInAnyOrder(true, false);
+        assertThat(List.of(first.isCompletedExceptionally(), second.isCompletedExceptionally()))
+                .containsExactlyInAnyOrder(true, false);
         assertThat(watcher.rejection()).isEmpty();
     }
 
@@ -123,7 +132,8 @@ private final CompletableFuture<Boolean> end = new CompletableFuture<>();
         }
         publish(many);
 
-        assertThatThrownBy(() -> publish(ConfigUpdate.create().set("mxa", "1"))).hasMessageContaining("mxa: unknown key");
+        assertThatThrownBy(() -> publish(ConfigUpdate.create().set("mxa", "1")))
+                .hasMessageContaining("mxa: unknown key");
     }
 
     @Test
@@ -132,7 +142,8 @@ private final CompletableFuture<Boolean> end = new CompletableFuture<>();
         publish(max(5));
         start("a");
 
-        assertThatThrownBy(() -> await(publisher.rollbackToAsync(bad, "ana"))).isInstanceOf(ConfigRefusedException.class);
+        assertThatThrownBy(() -> await(publisher.rollbackToAsync(bad, "ana")))
+                .isInstanceOf(ConfigRefusedException.class);
         assertThat(publish(ConfigUpdate.rollbackTo(bad).force()).check()).isEmpty();
     }
 
@@ -159,7 +170,9 @@ private final CompletableFuture<Boolean> end = new CompletableFuture<>();
 
         assertThat(snapshot.value().max()).isEqualTo(5);
         assertThat(snapshot.origin()).isEqualTo(Origin.LAST_GOOD_FILE);
-        assertThat(start("b").latest()).as("the defaults were not the last good state").isEmpty();
+        assertThat(start("b").latest())
+                .as("the defaults were not the last good state")
+                .isEmpty();
     }
 
     @Test
@@ -195,7 +208,8 @@ private final CompletableFuture<Boolean> end = new CompletableFuture<>();
     void canaryStopsOtherUpdatesButNoRollback() {
         long first = publish(max(4)).revision();
         ConfigWatcher<Limits> watcher = start("a");
-        assertThatThrownBy(() -> publish(max(5).asCanaryFor(List.of("x")))).hasMessageContaining("the running instances are [a]");
+        assertThatThrownBy(() -> publish(max(5).asCanaryFor(List.of("x"))))
+                .hasMessageContaining("the running instances are [a]");
         long canary = publish(max(5).asCanaryFor(List.of("a"))).revision();
 
         assertThatThrownBy(() -> publish(max(6))).hasMessageContaining("promote or withdraw it first");
@@ -203,7 +217,8 @@ private final CompletableFuture<Boolean> end = new CompletableFuture<>();
         publish(ConfigUpdate.rollbackTo(first));
 
         assertThat(watcher.current().value().max()).isEqualTo(4);
-        assertThatThrownBy(() -> publish(ConfigUpdate.promote(canary))).hasMessageContaining("is not the running canary");
+        assertThatThrownBy(() -> publish(ConfigUpdate.promote(canary)))
+                .hasMessageContaining("is not the running canary");
     }
 
     @Test
@@ -228,7 +243,8 @@ private final CompletableFuture<Boolean> end = new CompletableFuture<>();
         ConfigWatcher<Limits> watcher = start("a", watcher().lastGoodFile(file));
         publish(max(5).asCanaryFor(List.of("a")));
         assertThat(watcher.current().origin()).isEqualTo(Origin.CANARY);
-        assertThat(new LastGoodConfig(file, NAME).read().orElseThrow().entries().text("max")).contains("4");
+        assertThat(new LastGoodConfig(file, NAME).read().orElseThrow().entries().text("max"))
+                .contains("4");
 
         await(publisher.withdrawCanaryAsync());
         settle();
@@ -237,7 +253,9 @@ private final CompletableFuture<Boolean> end = new CompletableFuture<>();
     }
 
     private List<String> onCanary() {
-        return await(publisher.statusAsync()).onCanary().stream().map(ConfigPublisher.Status.Instance::owner).toList();
+        return await(publisher.statusAsync()).onCanary().stream()
+                .map(ConfigPublisher.Status.Instance::owner)
+                .toList();
     }
 
     private static ConfigUpdate max(int value) {
@@ -245,7 +263,8 @@ private final CompletableFuture<Boolean> end = new CompletableFuture<>();
     }
 
     private static ConfigWatcher.Builder<Limits> watcher() {
-        return ConfigWatcher.builder(NAME, Limits.class).require(limits -> limits.min() <= limits.max(), "min is above max");
+        return ConfigWatcher.builder(NAME, Limits.class)
+                .require(limits -> limits.min() <= limits.max(), "min is above max");
     }
 
     private ConfigWatcher<Limits> start(String owner) {
@@ -262,13 +281,15 @@ private final CompletableFuture<Boolean> end = new CompletableFuture<>();
     private void startHanging(String owner) {
         Executor callbacks = virtualCallbacks(owner).orElseThrow();
         AtomicBoolean hangs = new AtomicBoolean();
-        Quorate client = open(owner, options -> options.callbackExecutor(task -> {
-            if (hangs.get()) {
-                var unused = end.thenRunAsync(task, callbacks);
-            } else {
-                callbacks.execute(task);
-            }
-        }));
+        Quorate client = open(
+                owner,
+                options -> options.callbackExecutor(task -> {
+                    if (hangs.get()) {
+                        var unused = end.thenRunAsync(task, callbacks);
+                    } else {
+                        callbacks.execute(task);
+                    }
+                }));
         watcher().start(client);
         settle();
         hangs.set(true);

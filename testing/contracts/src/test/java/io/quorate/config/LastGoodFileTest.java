@@ -95,8 +95,8 @@ final class LastGoodFileTest {
                 case 2 -> Files.deleteIfExists(override);
                 default -> {
                     ConfigEntries entries = ConfigEntries.ofText(Map.of("max", "" + (i - 10)));
-                    ConfigPublisher.Publication publication =
-                            model.await(client.configPublisher(NAME).publishAsync(ConfigUpdate.replaceAll(entries).force()));
+                    ConfigPublisher.Publication publication = model.await(client.configPublisher(NAME)
+                            .publishAsync(ConfigUpdate.replaceAll(entries).force()));
                     published.put(publication.revision(), entries);
                 }
             }

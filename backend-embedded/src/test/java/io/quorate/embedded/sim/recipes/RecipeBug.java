@@ -349,8 +349,7 @@ enum RecipeBug {
             "if (session.state().isTerminal()) { } else {"),
     /** A rollback keeps keys that were added later. */
     TAKING_BACK_KEEPS_NEWER_KEYS(
-            Source.PUBLISHER,
-            "update.applyTo(base)", "update.applyTo(before.entries().overriddenBy(base))"),
+            Source.PUBLISHER, "update.applyTo(base)", "update.applyTo(before.entries().overriddenBy(base))"),
     /** An instance with an old state overwrites a newer one. */
     EPOCH_IS_NOT_GUARDED(Source.STATE_SYNC, "expected.modRevision()", "Op.ANY_REVISION"),
     /** The window of a killed process votes beside that of its successor. */

@@ -1,8 +1,8 @@
 package io.quorate.samples.config;
 
-import io.quorate.config.ConfigRefusedException;
 import io.quorate.Quorate;
 import io.quorate.config.ConfigPublisher;
+import io.quorate.config.ConfigRefusedException;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
 import io.quorate.config.DataSize;
@@ -65,15 +65,16 @@ public final class LiveConfiguration {
                 System.out.println("runs     " + watcher.current().value().pool());
 
                 System.out.println("         ben publishes maxSize = 1");
-                ConfigUpdate tooSmall = ConfigUpdate.create().set("pool/maxSize", "1").by("ben");
-try {
-publisher.publish(tooSmall);
-} catch (ConfigRefusedException e) {
-System.out.println("stopped  " + e.check().reasons());
-}
+                ConfigUpdate tooSmall =
+                        ConfigUpdate.create().set("pool/maxSize", "1").by("ben");
+                try {
+                    publisher.publish(tooSmall);
+                } catch (ConfigRefusedException e) {
+                    System.out.println("stopped  " + e.check().reasons());
+                }
 
-System.out.println("         ben forces it");
-ConfigPublisher.Publication bad = publisher.publish(tooSmall.force());
+                System.out.println("         ben forces it");
+                ConfigPublisher.Publication bad = publisher.publish(tooSmall.force());
                 printNext(reports);
                 System.out.println("still    " + watcher.current().value().pool());
                 System.out.println("status   " + publisher.status());

@@ -244,11 +244,15 @@ public abstract class ConfigContract extends ConfigFaultContract {
                         ConfigUpdate.create()
                                 .set("max", "many")
                                 .set("maximum", "7")
-                                .remove("min").force())
+                                .remove("min")
+                                .force())
                 .revision();
         eventually(() -> rejections.size() == 1, "the first rejection arrives");
         assertThat(watcher.current()).isEqualTo(good);
-        long invalid = publish(client, ConfigUpdate.replaceAll(ConfigEntries.ofText(Map.of("min", "9", "max", "2"))).force())
+        long invalid = publish(
+                        client,
+                        ConfigUpdate.replaceAll(ConfigEntries.ofText(Map.of("min", "9", "max", "2")))
+                                .force())
                 .revision();
         eventually(() -> rejections.size() == 2, "the second rejection arrives");
         assertThat(watcher.current()).isEqualTo(good);
@@ -281,7 +285,12 @@ public abstract class ConfigContract extends ConfigFaultContract {
         List<Long> published = new ArrayList<>();
         for (int i = 1; i <= 10; i++) {
             int number = i;
-            long revision = publish(a, limits(9, 5).remove("try" + (i - 1)).set("try" + i, "1").force())
+            long revision = publish(
+                            a,
+                            limits(9, 5)
+                                    .remove("try" + (i - 1))
+                                    .set("try" + i, "1")
+                                    .force())
                     .revision();
             published.add(revision);
             eventually(() -> rejections.size() == number, "the rejection arrives");
@@ -290,7 +299,9 @@ public abstract class ConfigContract extends ConfigFaultContract {
                             .anyMatch(instance -> instance.refusal()
                                     .orElseThrow()
                                     .equals(new ConfigPublisher.Status.Refusal(
-                                            revision, "min is above max; try" + number + ": unknown key; there are min, max, timeout"))),
+                                            revision,
+                                            "min is above max; try" + number
+                                                    + ": unknown key; there are min, max, timeout"))),
                     "the publisher sees why");
         }
 
@@ -362,7 +373,11 @@ public abstract class ConfigContract extends ConfigFaultContract {
         ConfigWatcher<Limits> watcher = limitsWatcher().start(a);
         ConfigSnapshot<Limits> good = first(watcher);
 
-        await(session(a).commit(Commit.builder().delete(ROOT.child("min")).delete(ROOT.child("max")).build()));
+        await(session(a)
+                .commit(Commit.builder()
+                        .delete(ROOT.child("min"))
+                        .delete(ROOT.child("max"))
+                        .build()));
 
         eventually(() -> watcher.rejection().isPresent(), "it is refused");
         assertThat(watcher.current()).isEqualTo(good);

@@ -1,25 +1,27 @@
 package io.quorate.config.testing;
 
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
-import io.quorate.Quorate;
-import java.time.Duration;
-import org.junit.jupiter.api.Test;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.Optional;
-import io.quorate.config.ConfigWatcher;
-import io.quorate.config.ConfigSnapshot;
-import io.quorate.config.Secret;
-import java.util.List;
-import io.quorate.config.ConfigCheck;
-import io.quorate.config.DefaultValue;
-import io.quorate.spi.Listing;
-import io.quorate.config.ConfigPublisher;
-import io.quorate.Key;
-import io.quorate.config.ConfigRefusedException;
-import io.quorate.spi.Read;
-import io.quorate.config.ConfigUpdate;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.quorate.Key;
+import io.quorate.Quorate;
+import io.quorate.config.ConfigCheck;
+import io.quorate.config.ConfigPublisher;
+import io.quorate.config.ConfigRefusedException;
+import io.quorate.config.ConfigSnapshot;
 import io.quorate.config.ConfigSnapshot.Origin;
+import io.quorate.config.ConfigUpdate;
+import io.quorate.config.ConfigWatcher;
+import io.quorate.config.DefaultValue;
+import io.quorate.config.Secret;
+import io.quorate.spi.Listing;
+import io.quorate.spi.Read;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+
 /** The check before a publish, canaries, and the start on a refused revision, with instances of two releases. */
 abstract class ConfigRolloutContract extends ConfigPublisherContract {
 
@@ -36,9 +38,15 @@ abstract class ConfigRolloutContract extends ConfigPublisherContract {
 
         ConfigCheck check = refused(operator, ConfigUpdate.create().set("mxa", "7"));
 
-        assertThat(check.reasons()).containsExactly("a, b: mxa: unknown key; there are min, max, timeout", "c: mxa: unknown key; there are min, max, burst, pin");
-        assertThat(await(operator.configPublisher(NAME).currentAsync()).revision()).isEqualTo(good);
-        eventually(() -> children(operator, "/config-candidates") == 0 && children(operator, "/config-status") == 3, "the candidate and the answers are gone");
+        assertThat(check.reasons())
+                .containsExactly(
+                        "a, b: mxa: unknown key; there are min, max, timeout",
+                        "c: mxa: unknown key; there are min, max, burst, pin");
+        assertThat(await(operator.configPublisher(NAME).currentAsync()).revision())
+                .isEqualTo(good);
+        eventually(
+                () -> children(operator, "/config-candidates") == 0 && children(operator, "/config-status") == 3,
+                "the candidate and the answers are gone");
     }
 
     @Test
@@ -49,7 +57,8 @@ abstract class ConfigRolloutContract extends ConfigPublisherContract {
         ConfigWatcher<NextLimits> accepting = next("b");
         String large = "x".repeat(300_000);
 
-        ConfigCheck check = refused(operator, limits(9, 5).set("pin", large).set("later", large).forLaterRelease("later"));
+        ConfigCheck check = refused(
+                operator, limits(9, 5).set("pin", large).set("later", large).forLaterRelease("later"));
 
         assertThat(check.reasons()).containsExactly("a: min is above max");
         assertThat(check.plainKeys()).containsExactly("max", "min");
@@ -66,7 +75,8 @@ abstract class ConfigRolloutContract extends ConfigPublisherContract {
         ConfigPublisher.Publication published = publish(operator, limits(1, 6).set("burst", "3"));
 
         assertThat(published.check().orElseThrow()).hasToString("2 of 2 instances accept it");
-        ConfigSnapshot<Limits> restarted = await(present("a").awaitAsync(snapshot -> snapshot.value().max() == 6));
+        ConfigSnapshot<Limits> restarted =
+                await(present("a").awaitAsync(snapshot -> snapshot.value().max() == 6));
         assertThat(restarted.ignoredKeys()).containsExactly("burst");
     }
 
@@ -128,15 +138,22 @@ abstract class ConfigRolloutContract extends ConfigPublisherContract {
         catchUp(client);
         ConfigWatcher<T> watcher = builder.start(client);
         first(watcher);
-        eventually(() -> status(client.configPublisher(NAME)).instances().stream().anyMatch(instance -> instance.owner().equals(owner)), "the status lists the instance");
+        eventually(
+                () -> status(client.configPublisher(NAME)).instances().stream()
+                        .anyMatch(instance -> instance.owner().equals(owner)),
+                "the status lists the instance");
         return watcher;
     }
 
     private ConfigCheck refused(Quorate client, ConfigUpdate update) {
-        return catchThrowableOfType(ConfigRefusedException.class, () -> publish(client, update.checkWithin(Duration.ofMinutes(1)))).check();
+        return catchThrowableOfType(
+                        ConfigRefusedException.class, () -> publish(client, update.checkWithin(Duration.ofMinutes(1))))
+                .check();
     }
 
     private int children(Quorate client, String root) {
-        return await(session(client).list(Key.of(root + "/shop~/orders"), Listing.Content.KEYS, Read.LATEST)).keys().size();
+        return await(session(client).list(Key.of(root + "/shop~/orders"), Listing.Content.KEYS, Read.LATEST))
+                .keys()
+                .size();
     }
 }

@@ -1,0 +1,126 @@
+package io.quorate.spring;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.quorate.config.Secret;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.AbstractBindHandler;
+import org.springframework.boot.context.properties.bind.BindContext;
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
+import org.springframework.boot.context.properties.bind.UnboundConfigurationPropertiesException;
+import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
+import org.springframework.boot.context.properties.bind.validation.BindValidationException;
+import org.springframework.boot.context.properties.bind.validation.ValidationBindHandler;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.UnboundElementsSourceFilter;
+import org.springframework.boot.origin.Origin;
+import org.springframework.core.NestedExceptionUtils;
+import org.springframework.core.convert.ConversionException;
+import org.springframework.core.convert.ConversionService;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.validation.FieldError;
+import org.springframework.validation.Validator;
+
+/**
+ * A bean with {@code @ConfigurationProperties}. A check binds and validates a new object of its type.
+ *
+ * @param target creates what to bind
+ * @param isExact whether the new object is like the bean. If a factory method sets defaults, for example, it is not,
+ *     and only the problems of single values count
+ */
+record BindingUse(
+        ConfigurationProperties annotation,
+        Supplier<Bindable<?>> target,
+        List<Validator> validators,
+        ConversionService conversion,
+        boolean isExact,
+        boolean isNeededAtStart)
+        implements PropertyUse {
+
+    @Override
+    public List<String> tryWith(ConfigurableEnvironment environment, Consumer<ConfigurationPropertyName> onSecret) {
+        Binder binder = new Binder(
+                ConfigurationPropertySources.get(environment),
+                new PropertySourcesPlaceholdersResolver(environment),
+                conversion);
+        ValueProblems values = new ValueProblems(onSecret);
+        BindHandler handler = annotation.ignoreUnknownFields()
+                ? values
+                : new NoUnboundElementsBindHandler(values, new UnboundElementsSourceFilter());
+        try {
+            binder.bindOrCreate(
+                    annotation.prefix(),
+                    target.get(),
+                    new ValidationBindHandler(handler, validators.toArray(Validator[]::new)));
+            return values.problems;
+        } catch (BindException e) {
+            return values.problems.isEmpty() ? describe(e) : values.problems;
+        } catch (RuntimeException e) {
+            return isExact && values.problems.isEmpty()
+                    ? List.of(annotation.prefix() + ": " + NestedExceptionUtils.getMostSpecificCause(e))
+                    : values.problems;
+        }
+    }
+
+    private List<String> describe(BindException failure) {
+        Throwable cause = NestedExceptionUtils.getMostSpecificCause(failure);
+        if (cause instanceof BindValidationException invalid) {
+            return invalid.getValidationErrors().getAllErrors().stream()
+                    .filter(error -> isExact || Origin.from(error) != null)
+                    .map(error ->
+                            error.getObjectName() + (error instanceof FieldError field ? "." + field.getField() : "")
+                                    + ": " + requireNonNullElse(error.getDefaultMessage(), "invalid"))
+                    .sorted()
+                    .toList();
+        }
+        boolean counts = isExact
+                || cause instanceof IllegalArgumentException
+                || cause instanceof UnboundConfigurationPropertiesException;
+        return counts
+                ? List.of(failure.getName() + ": " + requireNonNullElse(cause.getMessage(), cause.toString()))
+                : List.of();
+    }
+
+    /** Continues after a value that does not convert, so that the binder reads all keys. */
+    private final class ValueProblems extends AbstractBindHandler {
+        private final List<String> problems = new ArrayList<>();
+        private final Consumer<ConfigurationPropertyName> onSecret;
+
+        ValueProblems(Consumer<ConfigurationPropertyName> onSecret) {
+
+            this.onSecret = onSecret;
+        }
+
+        @Override
+        public <T> Bindable<T> onStart(ConfigurationPropertyName name, Bindable<T> bindable, BindContext context) {
+            if (bindable.getType().toString().contains(Secret.class.getName())) {
+                onSecret.accept(name);
+            }
+            return bindable;
+        }
+
+        @Override
+        public @Nullable Object onFailure(
+                ConfigurationPropertyName name, Bindable<?> bindable, BindContext context, Exception error)
+                throws Exception {
+            if (!(error instanceof ConversionException)) {
+                throw error;
+            }
+            if (!annotation.ignoreInvalidFields() && context.getDepth() > 0) {
+                problems.add(name + ": the value is no valid "
+                        + bindable.getType().toClass().getSimpleName());
+            }
+            return null;
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package io.quorate.spring;
+
+import io.quorate.Quorate;
+import io.quorate.internal.EscapingLogger;
+import jakarta.validation.ValidationException;
+import java.util.Arrays;
+import org.slf4j.Logger;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnResource;
+import org.springframework.boot.validation.MessageInterpolatorFactory;
+import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
+import org.springframework.cloud.context.scope.refresh.RefreshScope;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
+import org.springframework.validation.Validator;
+import org.springframework.validation.beanvalidation.LocalValidatorFactoryBean;
+
+/** Creates the beans for {@code spring.config.import=quorate:NAME}. */
+@Configuration(proxyBeanMethods = false)
+@Conditional(ImportConfiguration.HasImport.class)
+class ImportConfiguration {
+
+    private static final String IMPORTS = "quorateConfigImports";
+    private static final String WEB_SERVER = "org.springframework.boot.web.server.WebServerFactory";
+
+    @Bean(IMPORTS)
+    ConfigImports quorateConfigImports(
+            Quorate quorate,
+            QuorateProperties properties,
+            ConfigurableApplicationContext context,
+            ObjectProvider<Constraints> constraints)
+            throws InterruptedException {
+        ConfigImports imports = new ConfigImports(context.getBeanFactory(), context.getEnvironment());
+        imports.load(
+                quorate,
+                properties,
+                new PropertyUses(
+                        context.getBeanFactory(),
+                        constraints.stream().map(Constraints::validator).toList()));
+        return imports;
+    }
+
+    /** The web server is created before all other beans, together with the filters and what they need. */
+    @Bean
+    static BeanFactoryPostProcessor quorateImportsBeforeWebServer() {
+        return beans -> {
+            if (ClassUtils.isPresent(WEB_SERVER, beans.getBeanClassLoader())) {
+                Class<?> type = ClassUtils.resolveClassName(WEB_SERVER, beans.getBeanClassLoader());
+                Arrays.stream(beans.getBeanNamesForType(type, true, false))
+                        .filter(beans::containsBeanDefinition)
+                        .map(beans::getBeanDefinition)
+                        .forEach(server ->
+                                server.setDependsOn(StringUtils.addStringToArray(server.getDependsOn(), IMPORTS)));
+            }
+        };
+    }
+
+    /** Holds a validator. A bean of that type would replace the application's. */
+    record Constraints(Validator validator) {}
+
+    /** Checks constraints with a validator that needs no other beans, because they must wait for the imports. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(ValidationException.class)
+    @ConditionalOnResource(resources = "classpath:META-INF/services/jakarta.validation.spi.ValidationProvider")
+    static class WithValidation {
+
+        private static final Logger log = EscapingLogger.of(WithValidation.class);
+
+        @Bean
+        Constraints quorateImportConstraints() {
+            LocalValidatorFactoryBean validator = new LocalValidatorFactoryBean();
+            validator.setMessageInterpolator(new MessageInterpolatorFactory().getObject());
+            validator.afterPropertiesSet();
+            return new Constraints(Validator.forInstanceOf(Object.class, (bean, errors) -> {
+                try {
+                    validator.validate(bean, errors);
+                } catch (ValidationException e) {
+                    log.warn(
+                            "The constraints of {} were not checked: {}",
+                            bean.getClass().getName(),
+                            e.getMessage());
+                }
+            }));
+        }
+    }
+
+    /** Does what Spring Cloud's refresh does after it has read the properties again. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(RefreshScope.class)
+    @ConditionalOnProperty(name = "spring.cloud.refresh.enabled", matchIfMissing = true)
+    static class WithSpringCloud {
+
+        @Bean
+        ConfigImports.Refresh quorateImportRefresh(ApplicationContext context, ObjectProvider<RefreshScope> scope) {
+            return properties -> {
+                try {
+                    context.publishEvent(new EnvironmentChangeEvent(context, properties));
+                } finally {
+                    scope.ifAvailable(RefreshScope::refreshAll);
+                }
+            };
+        }
+    }
+
+    /** Matches if the application imports a configuration. */
+    static final class HasImport implements Condition {
+        @Override
+        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            return context.getEnvironment() instanceof ConfigurableEnvironment environment
+                    && !ConfigImports.markers(environment).isEmpty();
+        }
+    }
+}

@@ -1,0 +1,60 @@
+package io.quorate.spring;
+
+import static java.util.Objects.requireNonNullElse;
+
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggerGroup;
+import org.springframework.boot.logging.LoggerGroups;
+import org.springframework.boot.logging.LoggingSystem;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.Environment;
+
+/** Checks and applies {@code logging.level}, which Spring Boot reads before the imports and without a bean. */
+record LogLevels() implements PropertyUse {
+
+    @Override
+    public List<String> tryWith(ConfigurableEnvironment environment, Consumer<ConfigurationPropertyName> onSecret) {
+        try {
+            read(environment);
+            return List.of();
+        } catch (BindException e) {
+            return List.of(e.getName() + ": the value is not one of " + List.of(LogLevel.values()));
+        }
+    }
+
+    @Override
+    public boolean isNeededAtStart() {
+        return false;
+    }
+
+    /** Returns the levels by the names of their loggers. */
+    static Map<String, LogLevel> read(Environment environment) {
+        return Binder.get(environment)
+                .bind("logging.level", Bindable.mapOf(String.class, LogLevel.class))
+                .orElseGet(Map::of);
+    }
+
+    /** Sets the level of a logger or a group. Without a level, it inherits one again. */
+    static void set(BeanFactory beans, String name, @Nullable LogLevel level) {
+        beans.getBeanProvider(LoggingSystem.class).ifAvailable(logging -> {
+            LoggerGroup group = beans.getBeanProvider(LoggerGroups.class)
+                    .getIfAvailable(LoggerGroups::new)
+                    .get(name);
+            if (name.equalsIgnoreCase(LoggingSystem.ROOT_LOGGER_NAME)) {
+                logging.setLogLevel(null, requireNonNullElse(level, LogLevel.INFO));
+            } else {
+                (group == null ? List.of(name) : group.getMembers())
+                        .forEach(logger -> logging.setLogLevel(logger, level));
+            }
+        });
+    }
+}

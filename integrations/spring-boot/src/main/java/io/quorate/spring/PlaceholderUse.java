@@ -1,0 +1,85 @@
+package io.quorate.spring;
+
+import io.quorate.config.Secret;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.springframework.beans.ConversionNotSupportedException;
+import org.springframework.beans.TypeMismatchException;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.core.convert.TypeDescriptor;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.expression.EvaluationException;
+import org.springframework.expression.ParserContext;
+import org.springframework.expression.spel.standard.SpelExpressionParser;
+import org.springframework.expression.spel.support.SimpleEvaluationContext;
+import org.springframework.util.StringUtils;
+
+/**
+ * A text with placeholders in an annotation, such as {@code @Value}.
+ *
+ * @param where the class and its member, for messages
+ * @param type the type that Spring converts the text to
+ * @param parser throws if the annotation cannot work with a text
+ */
+record PlaceholderUse(
+        String where,
+        String text,
+        TypeDescriptor type,
+        Consumer<String> parser,
+        boolean isNeededAtStart,
+        ConfigurableListableBeanFactory beans)
+        implements PropertyUse {
+
+    private static final String EXPRESSION = "#{";
+    private static final Pattern NAME = Pattern.compile("\\$\\{([^:${}]+)");
+
+    @Override
+    public List<String> tryWith(ConfigurableEnvironment environment, Consumer<ConfigurationPropertyName> onSecret) {
+        if (type.getResolvableType().toString().contains(Secret.class.getName())) {
+            onSecret.accept(ConfigurationPropertyName.EMPTY);
+        }
+        String resolved;
+        try {
+            resolved = environment.resolveRequiredPlaceholders(text);
+        } catch (IllegalArgumentException e) {
+            return problem("missing, or refers to a missing property");
+        }
+        if (StringUtils.countOccurrencesOf(resolved, EXPRESSION) > StringUtils.countOccurrencesOf(text, EXPRESSION)) {
+            return problem("the value contains " + EXPRESSION + ", which Spring would run as code");
+        }
+        try {
+            convert(resolved);
+            return List.of();
+        } catch (ConversionNotSupportedException | EvaluationException e) {
+            // The text needs beans, which a check must not call.
+            return List.of();
+        } catch (TypeMismatchException e) {
+            return problem("the value is no valid " + type.getType().getSimpleName());
+        } catch (RuntimeException e) {
+            return problem("the value is not valid");
+        }
+    }
+
+    private void convert(String resolved) {
+        Object value = resolved;
+        if (resolved.contains(EXPRESSION)) {
+            value = new SpelExpressionParser()
+                    .parseExpression(resolved, ParserContext.TEMPLATE_EXPRESSION)
+                    .getValue(SimpleEvaluationContext.forReadOnlyDataBinding()
+                            .withInstanceMethods()
+                            .build());
+        } else {
+            parser.accept(resolved);
+        }
+        beans.getTypeConverter().convertIfNecessary(value, type.getType(), type);
+    }
+
+    /** Names the properties without their defaults, which may be secrets. */
+    private List<String> problem(String problem) {
+        String names = NAME.matcher(text).results().map(name -> name.group(1)).collect(Collectors.joining(", "));
+        return List.of(names + ": " + problem + " (" + where + ")");
+    }
+}

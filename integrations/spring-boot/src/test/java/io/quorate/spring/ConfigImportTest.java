@@ -1,0 +1,256 @@
+package io.quorate.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.Quorate;
+import io.quorate.config.ConfigCheck;
+import io.quorate.config.ConfigPublisher;
+import io.quorate.config.ConfigUpdate;
+import io.quorate.config.Secret;
+import io.quorate.embedded.EmbeddedEnsemble;
+import io.quorate.spi.Backend;
+import jakarta.validation.constraints.Max;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.autoconfigure.context.PropertyPlaceholderAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggingSystem;
+import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
+import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
+import org.springframework.cloud.context.config.annotation.RefreshScope;
+import org.springframework.cloud.context.refresh.ContextRefresher;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.validation.annotation.Validated;
+
+/** Applications that import a configuration, on one quorum with an operator. */
+final class ConfigImportTest {
+
+    private static final Duration LIMIT = Duration.ofMinutes(1);
+
+    @Validated
+    @ConfigurationProperties("shipping")
+    static class Shipping {
+        @Max(30)
+        private volatile int maxDays = 3;
+
+        public int getMaxDays() {
+            return maxDays;
+        }
+
+        public void setMaxDays(int maxDays) {
+            this.maxDays = maxDays;
+        }
+    }
+
+    @ConfigurationProperties("bank")
+    record Bank(
+            @DefaultValue("1s") Duration timeout,
+            @DefaultValue("none") Secret pin,
+            @DefaultValue Map<String, Integer> fees) {
+        Bank {
+            if (timeout.isZero()) {
+                throw new IllegalArgumentException("the timeout must not be zero");
+            }
+        }
+    }
+
+    @RefreshScope
+    static class Prices {
+        private final int discount;
+
+        Prices(@Value("${discount}") int discount) {
+            this.discount = discount;
+        }
+
+        int discount() {
+            return discount;
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ImportAutoConfiguration({
+        QuorateAutoConfiguration.class,
+        PropertyPlaceholderAutoConfiguration.class,
+        RefreshAutoConfiguration.class,
+        ConfigurationPropertiesRebinderAutoConfiguration.class
+    })
+    @EnableConfigurationProperties({Shipping.class, Bank.class})
+    @Import(Prices.class)
+    static class Shop {
+        @Value("${greeting:hello}")
+        String greeting = "";
+
+        @Scheduled(cron = "${report.cron:-}")
+        void report() {}
+
+        @Bean
+        @ConditionalOnProperty("gifts.enabled")
+        String gifts(@Value("${gifts.paper}") String paper) {
+            return paper;
+        }
+    }
+
+    private final EmbeddedEnsemble ensemble = EmbeddedEnsemble.inMemory(1);
+    private final List<ConfigurableApplicationContext> contexts = new ArrayList<>();
+
+    @SuppressWarnings("NullAway.Init")
+    private Quorate operator;
+
+    @SuppressWarnings("NullAway.Init")
+    private ConfigPublisher prices;
+
+    @BeforeEach
+    void publishPrices() throws InterruptedException {
+        ensemble.start();
+        operator = Quorate.open(ensemble.backend());
+        prices = operator.configPublisher("prices");
+        prices.publish(set("discount", "5"));
+    }
+
+    @AfterEach
+    void close() {
+        contexts.forEach(ConfigurableApplicationContext::close);
+        operator.close();
+        ensemble.close();
+    }
+
+    @Test
+    void beansSeeTheValuesAndFollowChanges() throws InterruptedException {
+        prices.publish(set("greeting", "moin").set("shipping/maxDays", "4").set("bank.fees.wire", "2"));
+        ApplicationContext shop = start("quorate:prices");
+        assertThat(shop.getBean(Shop.class).greeting).isEqualTo("moin");
+        assertThat(shop.getBean(Shipping.class).getMaxDays()).isEqualTo(4);
+        assertThat(shop.getBean(Bank.class).fees()).containsEntry("wire", 2);
+
+        // A refresh by hand loads all imports again.
+        assertThat(shop.getBean(ContextRefresher.class).refresh()).isEmpty();
+        assertThat(shop.getBean(Prices.class).discount()).isEqualTo(5);
+        prices.publish(set("discount", "7").set("shipping/maxDays", "9").set("logging.level.shop", "debug"));
+
+        await().atMost(LIMIT).until(() -> shop.getBean(Prices.class).discount() == 7);
+        assertThat(shop.getBean(Shipping.class).getMaxDays()).isEqualTo(9);
+        assertThat(shop.getBean(LoggingSystem.class)
+                        .getLoggerConfiguration("shop")
+                        .getConfiguredLevel())
+                .isEqualTo(LogLevel.DEBUG);
+    }
+
+    @Test
+    void applicationRefusesValuesThatItCouldNotStartWith() throws InterruptedException {
+        start("quorate:prices");
+
+        assertRefused(set("discuont", "5"), "discuont: unknown key");
+        assertRefused(set("shipping.max-dais", "5"), "shipping.max-dais: unknown key");
+        assertRefused(set("discount", "five"), "discount: the value is no valid int (Prices)");
+        assertRefused(set("greeting", "hi").remove("discount"), "discount: missing");
+        assertRefused(set("shipping.max-days", "31"), "shipping.maxDays: must be less than or equal to 30");
+        assertRefused(set("shipping.max-days", "1").set("shipping.maxDays", "2"), "occurs twice");
+        assertRefused(set("bank.timeout", "soon"), "bank.timeout: the value is no valid Duration");
+        assertRefused(set("bank.timeout", "0"), "the timeout must not be zero");
+        assertRefused(set("bank.fees.wire", "x"), "bank.fees.wire: the value is no valid Integer");
+        assertRefused(set("report.cron", "daily"), "report.cron: the value is not valid (Shop.report)");
+        assertRefused(set("logging.level.shop", "loud"), "logging.level.shop: the value is not one of");
+        assertRefused(set("greeting", "#{T(System).exit(1)}"), "would run as code");
+        assertRefused(set("greeting", "${greeting}"), "refers to a missing property");
+        assertRefused(set("gifts.enabled", "true"), "before Quorate connects");
+        assertRefused(set("quorate.postgres.schema", "x"), "before Quorate connects");
+        assertRefused(ConfigUpdate.document("discount: [").checkWithin(LIMIT), "not valid YAML");
+    }
+
+    @Test
+    void keyIsKnownIfItIsOverriddenOrLookedUp() throws InterruptedException {
+        ApplicationContext shop = start("quorate:prices", "--greeting=hi");
+        assertThat(shop.getEnvironment().getProperty("banner")).isNull();
+
+        ConfigCheck check = prices.check(set("greeting", "moin")
+                .set("banner", "sale")
+                .set("bank.pin", "${digits}")
+                .set("digits", "1234"));
+
+        assertThat(check).hasToString("1 of 1 instances accept it");
+        assertThat(check.plainKeys()).containsExactly("discount");
+    }
+
+    @Test
+    void applicationStartsOnTheLastGoodRevision() throws InterruptedException {
+        prices.publish(set("discount", "6").set("tax", "7"));
+        prices.publish(set("discount", "five"));
+        prices.publish(set("discount", "8").set("shipping.max-days", "31"));
+        prices.publish(set("shipping.max-days", "1").remove("discount"));
+
+        assertThat(start("quorate:prices").getBean(Prices.class).discount()).isEqualTo(6);
+    }
+
+    @Test
+    void laterImportTakesPrecedenceAndEachFallsBackOnItsOwn() throws InterruptedException {
+        prices.publish(set("shipping.max-days", "4"));
+        prices.publish(set("discount", "five"));
+        operator.configPublisher("post").publish(ConfigUpdate.document("max-days: 6"));
+        operator.configPublisher("post").publish(ConfigUpdate.document("max-days: many"));
+
+        ApplicationContext shop = start("quorate:prices,quorate:post?prefix=shipping");
+
+        assertThat(shop.getBean(Prices.class).discount()).isEqualTo(5);
+        assertThat(shop.getBean(Shipping.class).getMaxDays()).isEqualTo(6);
+    }
+
+    @Test
+    void applicationStartsOnItsFileIfTheDataIsLost(@TempDir Path directory) {
+        String location = "quorate:prices?last-good-file=" + directory.resolve("prices");
+        start(location);
+
+        assertThat(start(location, "--quorate.namespace=/empty")
+                        .getBean(Prices.class)
+                        .discount())
+                .isEqualTo(5);
+    }
+
+    @Test
+    void importThatCannotWorkEndsTheStart() {
+        assertThatThrownBy(() -> start("quorate:")).hasStackTraceContaining("has no valid name");
+        assertThatThrownBy(() -> start("quorate:prices?prefx=a")).hasStackTraceContaining("cannot have the option");
+        assertThatThrownBy(() -> start("quorate:prizes")).hasStackTraceContaining("discount: missing");
+    }
+
+    private void assertRefused(ConfigUpdate update, String reason) throws InterruptedException {
+        assertThat(prices.check(update).reasons()).singleElement().asString().contains(reason);
+    }
+
+    private static ConfigUpdate set(String key, String value) {
+        return ConfigUpdate.create().set(key, value).checkWithin(LIMIT);
+    }
+
+    private ApplicationContext start(String imports, String... arguments) {
+        ConfigurableApplicationContext context = new SpringApplicationBuilder(Shop.class)
+                .web(WebApplicationType.NONE)
+                .properties("spring.config.import=" + imports, "spring.main.banner-mode=off")
+                .initializers(
+                        beans -> ((GenericApplicationContext) beans).registerBean(Backend.class, ensemble::backend))
+                .run(arguments);
+        contexts.add(context);
+        return context;
+    }
+}
