@@ -28,10 +28,18 @@ final class InspectCommand implements Callable<Integer> {
     @Option(names = "--actions", description = "Lets the page change something, such as evict a holder.")
     private boolean actions;
 
+    @Option(
+            names = "--config-values",
+            description = "Lets the page show the values of configurations, and with --actions edit them.")
+    private boolean configValues;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
-        InspectorOptions options =
-                InspectorOptions.builder().port(port).actions(actions).build();
+        InspectorOptions options = InspectorOptions.builder()
+                .port(port)
+                .actions(actions)
+                .configValues(configValues)
+                .build();
         try (Signals signals = new Signals();
                 Quorate quorate = open();
                 Inspector inspector = Inspector.start(quorate, options)) {

@@ -62,6 +62,11 @@ final class ServeCommand implements Callable<Integer> {
     @Option(names = "--actions", description = "Lets the inspector change something, such as evict a holder.")
     private boolean actions;
 
+    @Option(
+            names = "--config-values",
+            description = "Lets the inspector show the values of configurations, and with --actions edit them.")
+    private boolean configValues;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         if ((directory == null) != config.isGiven(parent.environment())) {
@@ -107,7 +112,11 @@ final class ServeCommand implements Callable<Integer> {
     private Inspector inspect(Quorate quorate) throws IOException {
         return Inspector.start(
                 quorate,
-                InspectorOptions.builder().port(inspectorPort).actions(actions).build());
+                InspectorOptions.builder()
+                        .port(inspectorPort)
+                        .actions(actions)
+                        .configValues(configValues)
+                        .build());
     }
 
     private void announce(String address, Inspector inspector) {

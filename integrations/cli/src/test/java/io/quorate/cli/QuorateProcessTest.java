@@ -232,12 +232,16 @@ final class QuorateProcessTest {
         HttpClient http = HttpClient.newHttpClient();
         Path log = directory.resolve("log");
         for (String command : List.of("inspect --port 0", "serve $1/data --port 0 --inspector-port 0")) {
-            Process server = script("exec $QUORATE " + command + " --actions >$1/log 2>&1");
+            Process server = script("exec $QUORATE " + command + " --actions --config-values >$1/log 2>&1");
             await().atMost(WAIT_LIMIT)
                     .until(() -> Files.exists(log) && Files.readString(log).matches("(?s).*#token=\\S+\\s.*"));
             URI page = URI.create(find("http://\\S+/", Files.readString(log)));
             String token = find("(?<=#token=)\\S+", Files.readString(log));
 
+            HttpRequest rows = HttpRequest.newBuilder(page.resolve("api/rows?section=CONFIG"))
+                    .build();
+            assertThat(http.send(rows, HttpResponse.BodyHandlers.ofString()).body())
+                    .contains("\"configValues\":true");
             HttpResponse<String> answer = http.send(
                     HttpRequest.newBuilder(page.resolve("api/act"))
                             .header("X-Quorate-Token", token)

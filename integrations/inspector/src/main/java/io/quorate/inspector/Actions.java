@@ -37,9 +37,12 @@ final class Actions {
 
     private final StateCache stateCache;
 
-    Actions(Quorate quorate, StateCache stateCache) {
+    private final ConfigEditor configs;
+
+    Actions(Quorate quorate, StateCache stateCache, ConfigEditor configs) {
         this.quorate = quorate;
         this.stateCache = stateCache;
+        this.configs = configs;
     }
 
     /**
@@ -73,8 +76,9 @@ final class Actions {
             throws InterruptedException {
         return switch (action) {
             case "ask" -> ask(kind(order), name, reason);
-            case "evict" -> evict(kind(order), name, Long.parseLong(required(order, "token")));
-            case "rollback" -> rollback(name, Long.parseLong(required(order, "revision")));
+            case "evict" -> evict(kind(order), name, number(order, "token"));
+            case "publish", "promote", "rollback" -> configs.publish(order);
+            case "withdraw" -> configs.withdraw(order);
             case "open" -> override(name, ManualOverride.forcedOpen(reason, OVERRIDE));
             case "disable" -> override(name, ManualOverride.disabled(reason, OVERRIDE));
             case "clear" -> clear(name);
@@ -90,7 +94,11 @@ final class Actions {
         return Kind.valueOf(required(order, "kind"));
     }
 
-    private static String required(Map<String, String> order, String key) {
+    static long number(Map<String, String> order, String key) {
+        return Long.parseLong(required(order, key));
+    }
+
+    static String required(Map<String, String> order, String key) {
         String value = order.get(key);
         if (value == null || value.isBlank()) {
             throw new IllegalArgumentException("the " + key + " is missing");
@@ -120,12 +128,6 @@ final class Actions {
             throw new IllegalArgumentException("this client has left in the meantime");
         }
         return "evicted " + found.get().owner() + " from " + name;
-    }
-
-    private String rollback(String name, long revision) throws InterruptedException {
-        long now =
-                quorate.configPublisher(name).rollbackTo(revision, "inspector").revision();
-        return "rolled " + name + " back to revision " + revision + ", which is published as " + now;
     }
 
     private String override(String name, ManualOverride override) throws InterruptedException {

@@ -1,11 +1,11 @@
 package io.quorate.inspector;
 
-import io.quorate.Quorate;
 import io.quorate.config.ConfigEntries;
+import io.quorate.config.ConfigPublisher.Canary;
 import io.quorate.config.ConfigPublisher.Content;
 import io.quorate.config.ConfigPublisher.Publication;
 import io.quorate.config.ConfigPublisher.Status;
-import java.time.Duration;
+import io.quorate.config.ConfigSnapshot.Origin;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,26 +13,31 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
-/** Configurations, with the instances that run them. The page shows keys and no values, which may be secrets. */
+/** Configurations, with the instances that run them. Any caller may ask for them, so they have no values. */
 final class Configs extends Section<Configs.Config> {
 
-    /** A publication changes the history, and the page then asks for it again. */
-    private static final Duration LONG = Duration.ofDays(1);
-
-    private final Quorate quorate;
     private final StateCache stateCache;
-    private @Nullable History last;
 
     /** A configuration and its instances at one moment. */
-    record Config(Content content, Status status) {}
+    record Config(Content content, Status status) {
 
-    private record History(String name, long revision, CachedQuery<List<Publication>> publications) {}
+        /** An override file hides the origin, but only a canary is newer than the published revision. */
+        boolean runsCanary(Status.Instance instance) {
+            return instance.origin()
+                    .filter(origin -> origin == Origin.CANARY
+                            || (origin == Origin.OVERRIDE_FILE && instance.revision() > content.revision()))
+                    .isPresent();
+        }
 
-    Configs(Quorate quorate, StateCache stateCache) {
+        boolean isBehind(Status.Instance instance) {
+            return instance.revision() != content.revision() && !runsCanary(instance);
+        }
+    }
+
+    Configs(StateCache stateCache) {
         super(stateCache.configs, stateCache.configInstances);
-        this.quorate = quorate;
+
         this.stateCache = stateCache;
     }
 
@@ -54,8 +59,7 @@ final class Configs extends Section<Configs.Config> {
     @Override
     Optional<String> problem(Config config) {
         int refusing = config.status().refusing().size();
-        int old =
-                config.status().instances().size() - config.status().upToDate().size();
+        long old = config.status().instances().stream().filter(config::isBehind).count();
         if (refusing > 0) {
             return Optional.of(refusing == 1 ? "1 refuses it" : refusing + " refuse it");
         }
@@ -67,6 +71,9 @@ final class Configs extends Section<Configs.Config> {
         row.put("revision", Long.toString(config.content().revision()));
         row.put("instances", config.status().instances().size());
         row.put("upToDate", config.status().upToDate().size());
+        row.put(
+                "onCanary",
+                config.status().instances().stream().filter(config::runsCanary).count());
     }
 
     @Override
@@ -77,36 +84,46 @@ final class Configs extends Section<Configs.Config> {
                         .sorted(Comparator.comparingLong(Status.Instance::revision)
                                 .thenComparing(Status.Instance::owner))
                         .limit(MOST)
-                        .map(Configs::instance)
+                        .map(instance -> instance(config, instance))
                         .toList());
         item.put(
                 "history",
-                history(name, config.content().revision()).stream()
+                stateCache.configDetails.history(name, config.status()).stream()
                         .map(Configs::publication)
                         .toList());
-        item.put("keys", List.copyOf(config.content().entries().keys()));
+        item.put(
+                "keys",
+                config.content().entries().keys().stream()
+                        .limit(ConfigValues.MAX_KEYS)
+                        .toList());
+        item.put("keyCount", config.content().entries().size());
+        stateCache.configDetails.canary(name, config.status()).ifPresent(canary -> item.put("canary", canary(canary)));
     }
 
-    private List<Publication> history(String name, long revision) throws InterruptedException {
-        CachedQuery<List<Publication>> publications;
-        synchronized (this) {
-            if (last == null || !last.name().equals(name) || last.revision() != revision) {
-                last = new History(
-                        name,
-                        revision,
-                        new CachedQuery<>(() -> quorate.configPublisher(name).historyAsync(), LONG));
-            }
-            publications = last.publications();
-        }
-        publications.await();
-        return publications.known().orElse(List.of());
-    }
-
-    private static Map<String, Object> instance(Status.Instance instance) {
+    private static Map<String, Object> canary(Canary canary) {
         return Map.of(
-                "owner", instance.owner(),
-                "revision", Long.toString(instance.revision()),
-                "refuses", instance.refusal().map(Status.Refusal::reason).orElse(""));
+                "revision", Long.toString(canary.revision()),
+                "instances", canary.instances().stream().limit(MOST).toList(),
+                "author", canary.author(),
+                "reason", canary.comment());
+    }
+
+    private static Map<String, Object> instance(Config config, Status.Instance instance) {
+        return Map.of(
+                "owner",
+                instance.owner(),
+                "revision",
+                Long.toString(instance.revision()),
+                "origin",
+                instance.origin().map(Origin::name).orElse(""),
+                "canary",
+                config.runsCanary(instance),
+                "behind",
+                config.isBehind(instance),
+                "ignores",
+                instance.ignoredKeys().stream().limit(ConfigEditor.MAX_LISTED).toList(),
+                "refuses",
+                instance.refusal().map(Status.Refusal::reason).orElse(""));
     }
 
     private static Map<String, Object> publication(Publication publication) {

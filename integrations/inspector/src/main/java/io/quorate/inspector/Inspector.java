@@ -25,9 +25,6 @@ public final class Inspector implements AutoCloseable {
 
     private static final Logger log = EscapingLogger.of(Inspector.class);
 
-    /** Far above the length of any request of the page. */
-    private static final int LONGEST_BODY = 64 << 10;
-
     private final HttpServer server;
     private final RequestThreads threads = new RequestThreads();
     private final StateCache stateCache;
@@ -36,7 +33,7 @@ public final class Inspector implements AutoCloseable {
     private Inspector(HttpServer server, Quorate quorate, InspectorOptions options) {
         this.server = server;
         this.stateCache = new StateCache(quorate);
-        this.site = new Site(quorate, stateCache, options.actions());
+        this.site = new Site(quorate, stateCache, options);
     }
 
     /**
@@ -81,8 +78,9 @@ public final class Inspector implements AutoCloseable {
     }
 
     /**
-     * Returns the address of the page with the token that actions need. Without
-     * {@linkplain InspectorOptions.Builder#actions actions}, it equals {@link #uri}.
+     * Returns the address of the page with the token that actions and values need. Without
+     * {@linkplain InspectorOptions.Builder#actions actions} and {@linkplain InspectorOptions.Builder#configValues
+     * values}, it equals {@link #uri}.
      *
      * <p>Treat it as a password. The inspector neither logs the token nor sends it in a response, and each start
      * creates a new one.
@@ -93,7 +91,7 @@ public final class Inspector implements AutoCloseable {
 
     private void serve(HttpExchange exchange) throws IOException {
         try (exchange) {
-            Bytes body = Bytes.of(exchange.getRequestBody().readNBytes(LONGEST_BODY));
+            Bytes body = Bytes.of(exchange.getRequestBody().readNBytes(Site.MAX_BODY_BYTES + 1));
             Site.Request request = new Site.Request(
                     exchange.getRequestMethod(),
                     exchange.getRequestURI(),

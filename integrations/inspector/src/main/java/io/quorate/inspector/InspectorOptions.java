@@ -1,5 +1,9 @@
 package io.quorate.inspector;
 
+import static java.util.Objects.requireNonNull;
+
+import java.time.Duration;
+
 /**
  * How an {@link Inspector} behaves.
  *
@@ -9,12 +13,21 @@ public final class InspectorOptions {
 
     private final int port;
     private final boolean actions;
+    private final boolean configValues;
+    private final Duration configCheckTimeout;
 
     private InspectorOptions(Builder from) {
         this.port = from.port;
         this.actions = from.actions;
+        this.configValues = from.configValues;
+        this.configCheckTimeout = from.configCheckTimeout;
         if (port < 0 || port > 65_535) {
             throw new IllegalArgumentException("the port must be 0 to 65535, but is " + port);
+        }
+        if (configCheckTimeout.compareTo(Duration.ofMillis(1)) < 0
+                || configCheckTimeout.compareTo(Duration.ofMinutes(1)) > 0) {
+            throw new IllegalArgumentException(
+                    "configCheckTimeout must be between 1 ms and 1 min, but is " + configCheckTimeout);
         }
     }
 
@@ -33,9 +46,20 @@ public final class InspectorOptions {
         return actions;
     }
 
+    /** Returns the value of {@link Builder#configValues}. */
+    public boolean configValues() {
+        return configValues;
+    }
+
+    /** Returns the value of {@link Builder#configCheckTimeout}. */
+    public Duration configCheckTimeout() {
+        return configCheckTimeout;
+    }
+
     @Override
     public String toString() {
-        return "InspectorOptions[port=" + port + ", actions=" + actions + "]";
+        return "InspectorOptions[port=" + port + ", actions=" + actions + ", configValues=" + configValues
+                + ", configCheckTimeout=" + configCheckTimeout + "]";
     }
 
     /** Collects options. Not thread-safe. */
@@ -43,6 +67,8 @@ public final class InspectorOptions {
 
         private int port;
         private boolean actions;
+        private boolean configValues;
+        private Duration configCheckTimeout = Duration.ofSeconds(5);
 
         private Builder() {}
 
@@ -58,6 +84,26 @@ public final class InspectorOptions {
          */
         public Builder actions(boolean value) {
             this.actions = value;
+            return this;
+        }
+
+        /**
+         * Sets whether the page shows the values of configurations to a caller with the token in
+         * {@link Inspector#operatorUri}. By default it shows only keys. Together with {@link #actions}, the page can
+         * also edit them. It shows a value only if the running instances confirm that it is no
+         * {@link io.quorate.config.Secret}.
+         */
+        public Builder configValues(boolean value) {
+            this.configValues = value;
+            return this;
+        }
+
+        /**
+         * Sets how long the page waits for the instances to check a configuration: 1 millisecond to 1 minute, and 5
+         * seconds by default.
+         */
+        public Builder configCheckTimeout(Duration value) {
+            this.configCheckTimeout = requireNonNull(value, "configCheckTimeout");
             return this;
         }
 

@@ -15,12 +15,12 @@ final class PageQueries {
 
     private final Map<String, Section<?>> sections;
     private final StateCache stateCache;
-    private final boolean actions;
+    private final InspectorOptions options;
 
-    PageQueries(Quorate quorate, StateCache stateCache, boolean actions) {
+    PageQueries(Quorate quorate, StateCache stateCache, InspectorOptions options) {
         this.sections = Sections.of(quorate, stateCache);
         this.stateCache = stateCache;
-        this.actions = actions;
+        this.options = options;
     }
 
     /**
@@ -53,7 +53,8 @@ final class PageQueries {
         // The members need no session, so they are current even if the watches are not.
         Duration age = section == sections.get("MEMBERS") ? stateCache.members.age() : stateCache.age();
         answer.put("ageMillis", age.toMillis());
-        answer.put("actions", actions);
+        answer.put("actions", options.actions());
+        answer.put("configValues", options.configValues());
         return answer;
     }
 

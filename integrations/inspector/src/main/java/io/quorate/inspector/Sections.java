@@ -44,7 +44,7 @@ final class Sections {
         sections.put(Kind.GROUP.name(), new Groups(stateCache));
         sections.put(Kind.SERVICE.name(), new Services(stateCache));
         sections.put(Kind.CIRCUIT_BREAKER.name(), new Breakers(stateCache));
-        sections.put(Kind.CONFIG.name(), new Configs(quorate, stateCache));
+        sections.put(Kind.CONFIG.name(), new Configs(stateCache));
         sections.put("MEMBERS", new Members(stateCache));
         sections.put("SESSIONS", new Sessions(stateCache));
         return sections;

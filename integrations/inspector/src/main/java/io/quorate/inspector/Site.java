@@ -1,8 +1,13 @@
 package io.quorate.inspector;
 
 import io.quorate.Bytes;
+import io.quorate.CommitFailedException;
+import io.quorate.InvalidKeyException;
 import io.quorate.Quorate;
 import io.quorate.QuorateException;
+import io.quorate.TooLargeException;
+import io.quorate.config.ConfigRefusedException;
+import io.quorate.config.InvalidConfigException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -24,8 +29,8 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * Answers the requests of the page. It knows nothing of the server that receives them.
  *
- * <p>A page of another site can make a browser send requests here, but it cannot set the host. An action needs the
- * token, which no response contains: any user of this machine can ask for the page.
+ * <p>A page of another site can make a browser send requests here, but it cannot set the host. Actions and values need
+ * the token, which no response contains: any user of this machine can ask for the page.
  */
 final class Site {
 
@@ -35,36 +40,61 @@ final class Site {
     /** A response. */
     record Response(int status, Map<String, String> headers, Bytes body) {}
 
+    /** Leaves room for a large document. */
+    static final int MAX_BODY_BYTES = 1 << 20;
+
+    private static final String ACT = "/api/act";
+    private static final String CHECK = "/api/config/check";
+    private static final String VALUES = "/api/config/values";
+
     private static final JsonMapper JSON = JsonMapper.shared();
 
     private static final Map<String, String> FILES = Map.of(
-            "/", "text/html",
-            "/app.js", "text/javascript",
-            "/parts.js", "text/javascript",
-            "/sections.js", "text/javascript",
-            "/style.css", "text/css",
-            "/icon.svg", "image/svg+xml",
-            "/preact.mjs", "text/javascript",
-            "/htm.mjs", "text/javascript");
+            "/",
+            "text/html",
+            "/app.js",
+            "text/javascript",
+            "/config.js",
+            "text/javascript",
+            "/parts.js",
+            "text/javascript",
+            "/sections.js",
+            "text/javascript",
+            "/style.css",
+            "text/css",
+            "/icon.svg",
+            "image/svg+xml",
+            "/preact.mjs",
+            "text/javascript",
+            "/htm.mjs",
+            "text/javascript");
 
     /** Any port is accepted, because a tunnel has its own. DNS rebinding needs a name that the attacker controls. */
     private static final Pattern LOOPBACK = Pattern.compile("(?i)(localhost|127\\.0\\.0\\.1|\\[::1])(:[0-9]{1,5})?");
 
     private final String token;
     private final PageQueries facts;
-    private final Optional<Actions> actions;
+    private final InspectorOptions options;
+    private final Actions actions;
+    private final ConfigEditor editor;
+    private final ConfigValues values;
+    private final ConfigDetails configDetails;
 
-    Site(Quorate quorate, StateCache stateCache, boolean actions) {
+    Site(Quorate quorate, StateCache stateCache, InspectorOptions options) {
         byte[] random = new byte[16];
         new SecureRandom().nextBytes(random);
         this.token = Base64.getUrlEncoder().withoutPadding().encodeToString(random);
-        this.facts = new PageQueries(quorate, stateCache, actions);
-        this.actions = actions ? Optional.of(new Actions(quorate, stateCache)) : Optional.empty();
+        this.facts = new PageQueries(quorate, stateCache, options);
+        this.options = options;
+        this.editor = new ConfigEditor(quorate, options);
+        this.values = new ConfigValues(quorate, options);
+        this.actions = new Actions(quorate, stateCache, editor);
+        this.configDetails = stateCache.configDetails;
     }
 
-    /** Returns the token that an action needs, or empty if there are no actions. */
+    /** Returns the token that actions and values need, or empty if the options allow neither. */
     Optional<String> token() {
-        return actions.map(allowed -> token);
+        return options.actions() || options.configValues() ? Optional.of(token) : Optional.empty();
     }
 
     Response answer(Request request) {
@@ -79,11 +109,16 @@ final class Site {
             if (request.method().equals("GET") && path.equals("/api/rows")) {
                 return json(200, facts.answer(parameters(request.uri())));
             }
-            if (request.method().equals("POST") && path.equals("/api/act")) {
-                return act(request);
+            if (request.method().equals("POST") && List.of(ACT, CHECK, VALUES).contains(path)) {
+                return post(path, request);
             }
             return text(404, "there is no " + path);
-        } catch (IllegalArgumentException | JacksonException e) {
+        } catch (JacksonException e) {
+            // The parser's message may quote a new secret.
+            return json(400, Map.of("error", "send a JSON object whose values are texts"));
+        } catch (ConfigRefusedException | InvalidConfigException | CommitFailedException e) {
+            return json(409, Map.of("error", String.valueOf(e.getMessage())));
+        } catch (IllegalArgumentException | InvalidKeyException | TooLargeException e) {
             return json(400, Map.of("error", String.valueOf(e.getMessage())));
         } catch (CompletionException e) {
             return json(
@@ -100,8 +135,8 @@ final class Site {
         }
     }
 
-    private Response act(Request request) throws InterruptedException {
-        if (actions.isEmpty()) {
+    private Response post(String path, Request request) throws InterruptedException {
+        if (!options.actions() && !path.equals(VALUES)) {
             return json(403, Map.of("error", "this inspector only shows; start it with actions(true) or --actions"));
         }
         boolean hasToken = request.header()
@@ -113,11 +148,25 @@ final class Site {
             return json(
                     403, Map.of("error", "open the address with the token that the inspector gave at its last start"));
         }
+        if (request.body().size() > MAX_BODY_BYTES) {
+            return json(413, Map.of("error", "a request has at most 1 MB; use the command line"));
+        }
         Map<String, String> order = new HashMap<>();
         JSON.readTree(request.body().utf8())
                 .propertyStream()
                 .forEach(each -> order.put(each.getKey(), each.getValue().asString()));
-        return json(200, Map.of("done", actions.get().act(order)));
+        if (ConfigEditor.isEdit(order) && !options.configValues()) {
+            return json(
+                    403, Map.of("error", "to edit, start the inspector with configValues(true) or --config-values"));
+        }
+        Map<String, Object> answer = switch (path) {
+            case VALUES -> values.read(order);
+            case CHECK -> editor.check(order);
+            default -> Map.of("done", actions.act(order));
+        };
+        // The operator may have met or changed a canary that no instance reports.
+        configDetails.forget(Actions.required(order, "name"));
+        return json(200, answer);
     }
 
     private Response file(String path) {

@@ -57,7 +57,10 @@ final class StateCache implements AutoCloseable {
         return thread;
     });
 
+    final ConfigDetails configDetails;
+
     StateCache(Quorate quorate) {
+        configDetails = new ConfigDetails(quorate);
         QUEUES.forEach(kind ->
                 queues.put(kind, new OnDemandWatch<>(() -> quorate.admin().watchQueues(kind))));
         breakers = new OnDemandWatch<>(quorate.admin()::watchCircuitBreakers);

@@ -1,5 +1,6 @@
 import { render } from './preact.mjs';
-import { html, Chart, duration, number, plural } from './parts.js';
+import { html, Chart, duration, number, plural, post, token } from './parts.js';
+import { ConfigDialog } from './config.js';
 import { SECTIONS, spark } from './sections.js';
 
 const ROWS = 50;
@@ -10,7 +11,7 @@ const SAMPLES = 600;
 /** A watch that has just opened is out of date for a moment, which is no reason for an alarm. */
 const STALE_MILLIS = 1000;
 
-const state = { answer: null, failure: null, asked: 0, waiting: false, dialog: null, said: null, section: null };
+const state = { answer: null, failure: null, asked: 0, waiting: false, dialog: null, config: null, said: null, section: null };
 const history = new Map();
 
 // ---- what the page shows is in its address, so that it can be pasted into a chat
@@ -39,8 +40,6 @@ function go(change, replace) {
   }
 }
 
-const token = () => sessionStorage.getItem('token');
-
 /** Moves the token for actions out of the address, so that a pasted link does not contain it. */
 function keepToken() {
   const given = new URLSearchParams(location.hash.slice(1)).get('token');
@@ -64,6 +63,7 @@ async function refresh() {
     if (!response.ok) throw new Error(answer.error);
     state.answer = { ...answer, section: here.section };
     state.failure = null;
+    if (state.config && here.section === 'CONFIG' && answer.item?.name === state.config.item.name) state.config.item = answer.item;
     remember(here.section, answer);
   } catch (e) {
     if (asked !== state.asked) return;
@@ -127,6 +127,7 @@ function Details({ here, answer }) {
   if (!here.item || !answer) return null;
   const { Details: Body, measure } = SECTIONS[here.section];
   const { item } = answer;
+  const needsToken = answer.actions || (answer.configValues && here.section === 'CONFIG');
   // Until the answer comes, the last item is no answer to this question.
   if (item && item.name !== here.item) return null;
   return html`<aside aria-label=${here.item}>
@@ -134,8 +135,9 @@ function Details({ here, answer }) {
     ${!item && html`<p class="empty">No client uses it at the moment.</p>`}
     ${item && item.problem && html`<p class="reason">${item.problem}</p>`}
     ${item && measure && html`<${Chart} measure=${measure} samples=${samples(here.section, item.name)} />`}
-    ${item && html`<${Body} section=${here.section} item=${item} act=${answer.actions && token() !== null && open} />`}
-    ${item && answer.actions && token() === null && html`<p class="soft">To act, open the address with the token that the inspector gave at its start.</p>`}
+    ${item && html`<${Body} section=${here.section} item=${item} act=${answer.actions && token() !== null && open}
+      view=${needsToken && token() !== null && openConfig} values=${answer.configValues} />`}
+    ${item && needsToken && token() === null && html`<p class="soft">To ${answer.actions ? 'act' : 'see the values'}, open the address with the token that the inspector gave at its start.</p>`}
   </aside>`;
 }
 
@@ -155,16 +157,10 @@ async function act(event) {
   const { title, text, ...order } = state.dialog;
   const form = new FormData(event.target);
   try {
-    const response = await fetch('api/act', {
-      method: 'POST',
-      headers: { 'X-Quorate-Token': token(), 'Content-Type': 'application/json' },
-      body: JSON.stringify({ ...order, confirmed: form.get('confirmed'), reason: form.get('reason') }),
-    });
-    const answer = await response.json();
-    state.said = answer.done || answer.error;
-    if (response.ok) close();
+    state.said = (await post('api/act', { ...order, confirmed: form.get('confirmed'), reason: form.get('reason') })).done;
+    close();
   } catch (e) {
-    state.said = 'The inspector does not answer';
+    state.said = e.message;
   }
   refresh();
 }
@@ -187,6 +183,19 @@ function Dialog() {
       <footer><button type="button" onClick=${close}>Cancel</button><button class="danger">${dialog.title}</button></footer>
     </form>
   </dialog>`;
+}
+
+function openConfig(task) {
+  state.config = task;
+  state.said = null;
+  draw();
+}
+
+function closeConfig(done) {
+  state.config = null;
+  state.said = done;
+  draw();
+  refresh();
 }
 
 // ---- the page
@@ -233,7 +242,8 @@ function Page() {
       ${answer ? html`<${Table} here=${here} answer=${answer} />` : !state.failure && html`<p class="empty">Loading …</p>`}
     </main>
     <${Details} here=${here} answer=${answer} />
-    <${Dialog} />`;
+    <${Dialog} />
+    ${state.config && html`<${ConfigDialog} key="config" ...${state.config} onClose=${closeConfig} />`}`;
 }
 
 function draw() {
@@ -249,6 +259,7 @@ function draw() {
 
 addEventListener('hashchange', refresh);
 addEventListener('keydown', (e) => {
+  if (state.config) return;
   const typing = e.target.matches('input') || state.dialog;
   if (e.key === '/' && !typing) {
     e.preventDefault();

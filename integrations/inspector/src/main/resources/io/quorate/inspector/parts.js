@@ -3,6 +3,23 @@ import htm from './htm.mjs';
 
 export const html = htm.bind(h);
 
+// ---- requests with the token
+
+export const token = () => sessionStorage.getItem('token');
+
+/** Returns the answer, or throws an error with a message for the operator. */
+export async function post(path, order) {
+  let answer;
+  try {
+    const headers = { 'X-Quorate-Token': token(), 'Content-Type': 'application/json' };
+    answer = await (await fetch(path, { method: 'POST', headers, body: JSON.stringify(order) })).json();
+  } catch (e) {
+    throw new Error('The inspector does not answer');
+  }
+  if (answer.error) throw new Error(answer.error);
+  return answer;
+}
+
 // ---- texts
 
 export function duration(millis) {

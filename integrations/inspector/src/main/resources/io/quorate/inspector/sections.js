@@ -1,4 +1,5 @@
 import { html, Badge, Spark, duration, number, plural, since, time } from './parts.js';
+import { ConfigDetails } from './config.js';
 
 const soft = (text) => html`<span class="soft">${text}</span>`;
 const problem = (row, well) =>
@@ -63,7 +64,8 @@ function ConfigRow({ row }) {
     <td class="name">${row.name}</td>
     <td class="number">${row.revision === '0' ? soft('not published') : row.revision}</td>
     <td class="number">${row.instances === 0 ? soft('no instance') : html`<progress value=${row.upToDate} max=${row.instances}></progress> ${row.upToDate} of ${row.instances}`}</td>
-    <td class="last">${problem(row, row.instances > 0 && 'up to date')}</td>`;
+    <td class="last">${row.onCanary > 0 && html`<${Badge} tone="busy">${row.onCanary} on a canary<//> `}
+      ${problem(row, row.instances > 0 && row.onCanary === 0 && 'up to date')}</td>`;
 }
 
 function TaskQueueRow({ row, spark }) {
@@ -211,26 +213,6 @@ function BreakerDetails({ item, act }) {
         <progress class="failures" value=${each.failures} max=${Math.max(1, each.calls)}></progress> ${number(each.failures)} of ${number(each.calls)} failed</span></div>
       ${each.slow > 0 && soft(number(each.slow) + ' were slow')}</li>`)}
     </ul>`;
-}
-
-function ConfigDetails({ item, act }) {
-  const { name } = item;
-  const rollback = (each) =>
-    act({ action: 'rollback', name, revision: each.revision, title: 'Roll back to ' + each.revision, text: 'All keys get the values of that revision, in one step.' });
-  return html`
-    <h3>Instances</h3>
-    <ul class="plain">${item.watchers.map((each) => html`<li key=${each.owner + each.revision}>
-      <strong>${each.owner}</strong> <span class="soft">${each.revision === '-1' ? 'runs none' : 'runs ' + each.revision}</span>
-      ${each.revision !== item.revision && !each.refuses && html` <${Badge} tone="bad">old<//>`}
-      ${each.refuses && html`<p class="reason">${each.refuses}</p>`}</li>`)}
-    </ul>
-    <h3>History</h3>
-    <ul class="plain">${item.history.map((each) => html`<li key=${each.revision}>
-      <div class="line"><span><code>${each.revision}</code> ${each.reason || 'no reason given'}<span class="soft small">${time(each.at)} · ${each.author || 'unknown'}</span></span>
-      ${act && each.revision !== item.revision && html`<button onClick=${() => rollback(each)}>Roll back</button>`}</div></li>`)}
-    </ul>
-    <h3>Keys</h3>
-    <p class="keys">${item.keys.map((key) => html`<code>${key}</code> `)}</p>`;
 }
 
 function Tasks({ title, count, tasks }) {

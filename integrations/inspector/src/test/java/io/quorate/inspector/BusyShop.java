@@ -63,7 +63,11 @@ final class BusyShop implements AutoCloseable {
             each.watchConfig("shop/limits", Shop.class).await(WAIT_LIMIT);
         }
         first.configPublisher("shop/limits")
-                .publish(ConfigUpdate.create().set("limit", "many").by("jonas").because("the sale begins"));
+                .publish(ConfigUpdate.create()
+                        .set("limit", "many")
+                        .force()
+                        .by("jonas")
+                        .because("the sale begins"));
         first.lock("backup/nightly").acquire();
         queueInvoices(first);
         for (int i = 0; i < ORDERS; i++) {

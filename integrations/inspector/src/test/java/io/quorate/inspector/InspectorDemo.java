@@ -19,7 +19,8 @@ final class InspectorDemo {
                 Quorate quorate = Quorate.open(ensemble.backend())) {
             shop.failDeliveries();
             try (Inspector inspector = Inspector.start(
-                    quorate, InspectorOptions.builder().actions(true).build())) {
+                    quorate,
+                    InspectorOptions.builder().actions(true).configValues(true).build())) {
                 System.out.println(inspector.operatorUri());
                 int unused = System.in.read();
             }

@@ -5,7 +5,10 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.Quorate;
+import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigUpdate;
+import io.quorate.config.ConfigWatcher;
+import io.quorate.config.jackson.Jackson3Codec;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.lease.LockLease;
 import io.quorate.spi.Backend;
@@ -22,16 +25,21 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.By;
+import org.openqa.selenium.Keys;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.StaleElementReferenceException;
+import org.openqa.selenium.WebDriverException;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Looks at the page in a real browser, and makes the screenshots of the documentation: with
@@ -73,7 +81,12 @@ final class InspectorPageTest {
             clients.add(Quorate.builder().ownerName(name).open(backend));
         }
         inspector = Inspector.start(
-                clients.get(3), InspectorOptions.builder().actions(true).build());
+                clients.get(3),
+                InspectorOptions.builder()
+                        .actions(true)
+                        .configValues(true)
+                        .configCheckTimeout(WAIT_LIMIT)
+                        .build());
         ChromeOptions options = new ChromeOptions()
                 .setBinary(chromium.get())
                 .addArguments(
@@ -201,12 +214,206 @@ final class InspectorPageTest {
         }
         clients.get(0)
                 .configPublisher("shop")
-                .publish(ConfigUpdate.create().set("limit", "many").by("jonas").because("the sale begins"));
+                .publish(ConfigUpdate.create()
+                        .set("limit", "many")
+                        .force()
+                        .by("jonas")
+                        .because("the sale begins"));
 
         show("section=CONFIG&item=shop");
 
         await().atMost(WAIT_LIMIT)
                 .until(() -> text().contains("3 refuse it") && text().contains("limit: the value is not an int"));
+    }
+
+    @Test
+    void twoReleasesCheckTryAndSurviveEdits(@TempDir Path directory) throws Exception {
+        ConfigPublisher publisher = clients.get(3).configPublisher("prices");
+        try (PriceService service = new PriceService(ensemble.backend(), publisher, directory)) {
+            openPrices();
+            awaitText("tbody", "3 of 3");
+            refuseTypo();
+            addKeyOfNewerRelease(service);
+            tryAndWithdrawCanary(service);
+            surviveForcedValue(service);
+            rollBackAndPromote(service);
+            assertThat(publisher.current().entries().text("gateway")).contains(PriceService.SECRET);
+        }
+    }
+
+    private void refuseTypo() throws IOException {
+        click("Edit");
+        click("Add a key");
+        type("New key", "gateway");
+        click("Check");
+        awaitText(".config .reason", "gateway is there twice");
+        type("New key", "discuont");
+        type("Value of discuont", "5");
+        confirm("the sale begins");
+        assertThat(control("Publish").isEnabled()).as("before the check").isFalse();
+        click("Check");
+        awaitText(".answers", "Refused", "shop-1, shop-2: discuont: unknown key", "shop-3: discuont: unknown key");
+        assertThat(control("Publish").isEnabled()).as("after a refusal").isFalse();
+        awaitText(".editor", "Hidden: it is a secret");
+        assertThat(field("Value of gateway").getDomProperty("value")).isEmpty();
+        look("config-check", 1360, 900, "light");
+        click("For a later release");
+        click("Check");
+        awaitText(".answers", "3 of 3 instances accept it");
+        click("For a later release");
+        assertThat(control("Publish").isEnabled()).as("after a further edit").isFalse();
+    }
+
+    private void addKeyOfNewerRelease(PriceService service) throws InterruptedException {
+        type("New key", "shipping");
+        click("Check");
+        awaitText(".answers", "3 of 3 instances accept it", "shop-1 would ignore shipping", "shop-3 accepts");
+        submit("Publish");
+        service.restart(1);
+        awaitText("aside", "ignores shipping", "the sale begins");
+        awaitText("tbody", "3 of 3");
+    }
+
+    private void tryAndWithdrawCanary(PriceService service) throws IOException {
+        click("Edit");
+        type("Value of discount", "20");
+        click("As a canary for chosen instances");
+        click("shop-2");
+        confirm("try a greater discount");
+        click("Check");
+        awaitText(".answers", "1 of 1 instances accept it");
+        submit("Publish");
+        await().atMost(WAIT_LIMIT).until(() -> service.discounts().equals(List.of(3, 20, 3)));
+        awaitText("tbody", "1 on a canary");
+        awaitText("aside", "for shop-2", "canary");
+        assertFits("CONFIG-canary");
+        click("Withdraw");
+        confirm("too expensive");
+        field("confirmed").sendKeys(Keys.ENTER);
+        await().atMost(WAIT_LIMIT).until(() -> service.discounts().equals(List.of(3, 3, 3)));
+        awaitText("main", "withdrew canary", "3 of 3");
+    }
+
+    private void surviveForcedValue(PriceService service) throws InterruptedException, IOException {
+        click("Edit");
+        type("Value of discount", "<b>half</b>");
+        confirm("half the price");
+        click("Check");
+        awaitText(".answers", "shop-3 refuses discount: the value is not an int");
+        click("Force it despite the refusal");
+        submit("Publish");
+        service.restart(1, 2, 3);
+        assertThat(service.discounts()).containsExactly(3, 3, 3);
+        awaitText("aside", "3 refuse it", "from the history behind", "half the price");
+        assertFits("CONFIG-behind");
+    }
+
+    private void rollBackAndPromote(PriceService service) throws IOException {
+        click("Roll back");
+        awaitText(".values del", "<b>half</b>");
+        awaitText(".values ins", "3");
+        confirm("it was no number");
+        click("Check");
+        awaitElement(".answers");
+        assertFits("CONFIG-rollback");
+        submit("Roll back");
+        awaitText("aside", "it was no number");
+
+        click("Edit");
+        type("Value of discount", "7");
+        click("As a canary for a percentage");
+        type("percent", "50");
+        confirm("a smaller step");
+        click("Check");
+        submit("Publish");
+        await().atMost(WAIT_LIMIT).until(() -> service.discounts().equals(List.of(7, 7, 3)));
+        click("Promote");
+        awaitText(".values ins", "7");
+        confirm("it works");
+        click("Check");
+        submit("Promote");
+        await().atMost(WAIT_LIMIT).until(() -> service.discounts().equals(List.of(7, 7, 7)));
+    }
+
+    @Test
+    void editOfADocumentSurvivesRefreshesAndAnotherPublish() throws Exception {
+        ConfigPublisher publisher = clients.get(3).configPublisher("prices");
+        publisher.publish(ConfigUpdate.document("{\n\"limit\": 1\n}"));
+        ConfigWatcher.builder("prices", Jackson3Codec.of(JsonMapper.shared(), Shop.class))
+                .singleEntry(true)
+                .start(clients.get(0))
+                .await(WAIT_LIMIT);
+        openPrices();
+        awaitText("tbody", "1 of 1");
+        click("Edit");
+        String edited = "{\n\"limit\": 3,\n\"url\": \"a/b\"\n}";
+        type("Value of document", edited);
+        type("paths", "url");
+        field("paths").sendKeys(Keys.ESCAPE);
+
+        publisher.publish(ConfigUpdate.document("{\n\"limit\": 2\n}"));
+        click("Continue from it");
+        awaitText(".editor del", "\"limit\": 2");
+        confirm("a greater limit");
+        assertFits("CONFIG-document");
+        click("Check");
+        submit("Publish");
+
+        assertThat(publisher.current().entries().text("document")).contains(edited);
+        awaitText("aside", "a greater limit");
+        click("Changes");
+        awaitText(".values", "document changed", "\"limit\": 2", "Hidden");
+        click("Close");
+        click("Values");
+        awaitText(".values.single", "document", "Hidden");
+    }
+
+    private void openPrices() {
+        resize(1360, 900, "light");
+        browser.get(inspector.operatorUri() + "&section=CONFIG&item=prices");
+    }
+
+    /** Finds a control by its text: in the open dialog, or else in the drawer. */
+    private WebElement control(String text) {
+        return browser.findElement(By.xpath("(//dialog[@open] | //aside[not(//dialog[@open])])"
+                + "//*[self::button or self::label or self::option][normalize-space() = '" + text + "']"));
+    }
+
+    private void click(String text) {
+        page().until(() -> control(text).isEnabled());
+        control(text).click();
+    }
+
+    private void submit(String button) {
+        click(button);
+        awaitText("main", "Done: published");
+    }
+
+    private WebElement field(String name) {
+        String selector = "dialog[open] :is([aria-label='" + name + "'], [name='" + name + "']):enabled";
+        awaitElement(selector);
+        return browser.findElement(By.cssSelector(selector));
+    }
+
+    private void type(String name, String text) {
+        field(name).sendKeys(Keys.chord(Keys.CONTROL, "a"), text);
+    }
+
+    private void confirm(String reason) {
+        type("reason", reason);
+        type("confirmed", "prices");
+    }
+
+    private void awaitText(String selector, String... parts) {
+        page().untilAsserted(() -> assertThat(
+                        browser.findElement(By.cssSelector(selector)).getText())
+                .contains(parts));
+    }
+
+    private static ConditionFactory page() {
+        return await().atMost(WAIT_LIMIT)
+                .pollInterval(Duration.ofMillis(20))
+                .ignoreExceptionsInstanceOf(WebDriverException.class);
     }
 
     /** With {@code -Dscreenshots}, leaves a screenshot of each page in {@code target/pages}. */
@@ -249,7 +456,7 @@ final class InspectorPageTest {
         }
         Object faults = browser.executeScript("""
                 const edge = (selector, side) => document.querySelector(selector)?.getBoundingClientRect()[side];
-                const faults = [...document.querySelectorAll('html, .top, .sections, main, aside, td, .badge')]
+                const faults = [...document.querySelectorAll('html, .top, .sections, main, aside, dialog, td, .badge')]
                     .filter((each) => each.scrollWidth > each.clientWidth + 1)
                     .map((each) => each.tagName + ' overflows');
                 if (edge('table', 'right') > edge('aside', 'left')) faults.push('the drawer covers the table');

@@ -203,7 +203,7 @@ final class InspectorTest {
         long good = ana.configPublisher("shop").current().revision();
         ana.watchConfig("shop", Shop.class).await(WAIT_LIMIT);
         ana.configPublisher("shop")
-                .publish(ConfigUpdate.create().set("limit", "many").because("a typing error"));
+                .publish(ConfigUpdate.create().set("limit", "many").force().because("a typing error"));
 
         await().atMost(WAIT_LIMIT)
                 .until(() -> ask("rows?section=CONFIG")
@@ -378,7 +378,11 @@ final class InspectorTest {
         try (Quorate client = Quorate.builder().openLazily(backend);
                 StateCache stateCache = new StateCache(client)) {
             return JsonMapper.shared()
-                    .valueToTree(new PageQueries(client, stateCache, false).answer(Map.of("section", "MEMBERS")));
+                    .valueToTree(new PageQueries(
+                                    client,
+                                    stateCache,
+                                    InspectorOptions.builder().build())
+                            .answer(Map.of("section", "MEMBERS")));
         }
     }
 
@@ -423,7 +427,8 @@ final class InspectorTest {
     @Test
     void onlyLoopbackNamesAreAcceptedWithAnyPort() {
         try (StateCache stateCache = new StateCache(ana)) {
-            Site site = new Site(ana, stateCache, true);
+            Site site = new Site(
+                    ana, stateCache, InspectorOptions.builder().actions(true).build());
             for (String host : List.of("localhost:9999", "LOCALHOST", "127.0.0.1:1", "[::1]:9999")) {
                 assertThat(status(site, "GET", "/", host)).isEqualTo(200);
                 assertThat(status(site, "POST", "/api/act", host)).isEqualTo(200);
@@ -460,7 +465,8 @@ final class InspectorTest {
         ana.configPublisher("shop").publish(ConfigUpdate.create().set("limit", "5"));
         try (Quorate client = Quorate.open(backend);
                 StateCache stateCache = new StateCache(client)) {
-            PageQueries facts = new PageQueries(client, stateCache, false);
+            PageQueries facts = new PageQueries(
+                    client, stateCache, InspectorOptions.builder().build());
             List<String> sections = List.of(
                     "LOCK", "JOB", "SHARDS", "GROUP", "SERVICE", "TASK_QUEUE", "CIRCUIT_BREAKER", "CONFIG", "MEMBERS");
             for (String section : sections) {
@@ -486,7 +492,10 @@ final class InspectorTest {
         Quorate.Builder impatient = Quorate.builder().operationTimeout(Duration.ofMillis(100));
         try (Quorate client = impatient.open(backend);
                 StateCache stateCache = new StateCache(client)) {
-            Actions actions = new Actions(client, stateCache);
+            Actions actions = new Actions(
+                    client,
+                    stateCache,
+                    new ConfigEditor(client, InspectorOptions.builder().build()));
             for (String action : List.of("run", "pause", "open")) {
                 assertThatThrownBy(() -> actions.act(Map.of(
                                 "action", action, "name", "report", "reason", "it is late", "confirmed", "report")))
@@ -550,7 +559,8 @@ final class InspectorTest {
     void requestsOfOtherSitesAreRefused() throws Exception {
         URI other = URI.create(inspector.uri().toString().replace("localhost", "127.0.0.2"));
         assertThat(Site.class.getResource("index.html")).isNotNull();
-        Site site = new Site(ana, new StateCache(ana), false);
+        Site site =
+                new Site(ana, new StateCache(ana), InspectorOptions.builder().build());
         assertThat(site.answer(new Site.Request("GET", other, name -> Optional.of("evil.example:1234"), Bytes.EMPTY))
                         .status())
                 .isEqualTo(421);

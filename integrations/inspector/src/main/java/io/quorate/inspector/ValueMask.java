@@ -1,0 +1,65 @@
+package io.quorate.inspector;
+
+import io.quorate.Bytes;
+import io.quorate.config.ConfigCheck;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * Decides which values of one revision may leave the inspector.
+ *
+ * @param plainKeys the keys that the running instances read as plain values
+ * @param otherwise the reason for hiding any other key
+ */
+record ValueMask(Set<String> plainKeys, String otherwise) {
+
+    /** The greatest size of a value that the page shows. */
+    static final int MAX_VALUE_BYTES = 128 << 10;
+
+    private static final String CREDENTIAL = "(?i)(passw(or)?d|passphrase|pwd|(?<![a-z])pass(?![a-z])|secret|token"
+            + "|credential|authorization|(api|access|account|private|signing|encryption|license)[-_./]?key)";
+
+    private static final Pattern CREDENTIAL_NAME = Pattern.compile(CREDENTIAL);
+
+    /** A credential in a document or a query string, a URL with a user, Oracle's form of it, or a key in PEM. */
+    private static final Pattern CREDENTIAL_INSIDE =
+            Pattern.compile(CREDENTIAL + "[\\w.-]{0,64}+[\\\\\"'\\s]{0,64}+[:=>]"
+                    + "|:\\\\?/\\\\?/[^\\s@]{0,2048}+@|jdbc:oracle:\\w{1,8}:[^@]|PRIVATE KEY");
+
+    static ValueMask hidingAll(String reason) {
+        return new ValueMask(Set.of(), reason);
+    }
+
+    /** Returns the mask for the candidate of a check that has asked all instances. */
+    static ValueMask of(ConfigCheck check) {
+        if (!check.silent().isEmpty()) {
+            return hidingAll("an instance did not answer, and may read it as a secret");
+        }
+        if (check.answers().isEmpty()) {
+            return hidingAll("no instance is running to confirm that it is no secret");
+        }
+        return new ValueMask(check.plainKeys(), "it is a secret, or no instance reads it as a plain value");
+    }
+
+    /** Returns why a value stays hidden; empty if the page may show it. */
+    Optional<String> reasonToHide(String key, Bytes value) {
+        // These two come first, because the other reasons reveal something about the value.
+        if (!plainKeys.contains(key)) {
+            return Optional.of(otherwise);
+        }
+        if (CREDENTIAL_NAME.matcher(key).find()) {
+            return Optional.of("its name looks like that of a credential");
+        }
+        if (value.size() > MAX_VALUE_BYTES) {
+            return Optional.of("it is too large for this page");
+        }
+        String text = value.utf8();
+        if (text.indexOf(0) >= 0 || !Bytes.utf8(text).equals(value)) {
+            return Optional.of("it is not text in UTF-8");
+        }
+        return CREDENTIAL_INSIDE.matcher(text).find()
+                ? Optional.of("it seems to contain a credential")
+                : Optional.empty();
+    }
+}
