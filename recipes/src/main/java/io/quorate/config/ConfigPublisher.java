@@ -311,14 +311,14 @@ public interface ConfigPublisher {
             return Optional.ofNullable(to.entries().asMap().get(key));
         }
 
-        /** Returns one line for each key, with {@code +}, {@code -} or {@code *}, and without values. */
+        /** Returns one line that names each key with {@code +}, {@code -} or {@code *}, and without values. */
         @Override
         public String toString() {
-            StringBuilder lines = new StringBuilder(from.revision() + " -> " + to.revision());
-            removed().forEach(key -> lines.append("\n- ").append(printable(key)));
-            added().forEach(key -> lines.append("\n+ ").append(printable(key)));
-            modified().forEach(key -> lines.append("\n* ").append(printable(key)));
-            return lines.toString();
+            StringBuilder line = new StringBuilder(from.revision() + " -> " + to.revision());
+            removed().forEach(key -> line.append(", - ").append(printable(key)));
+            added().forEach(key -> line.append(", + ").append(printable(key)));
+            modified().forEach(key -> line.append(", * ").append(printable(key)));
+            return line.toString();
         }
     }
 

@@ -124,6 +124,14 @@ final class ConfigSelector<T> {
             return;
         }
         wereEarlierStatesTried = false;
+        if (current != null && current.proposal().source().hasTheContentOf(source) && areOverridesCurrent()) {
+            // A canary that this instance has refused was withdrawn, for example.
+            nextAttempt.cancel();
+            rejection = null;
+            confirmOrigin(current.proposal().source(), source);
+            listener.onDecided();
+            return;
+        }
         // The revision is 0 after a deletion.
         if (before != null
                 && before.origin() != Origin.CANARY
@@ -273,16 +281,17 @@ final class ConfigSelector<T> {
     /** Returns the answer to a publisher: whether a candidate would become current, with the overrides in force. */
     Bytes answerTo(ConfigEntries candidate) {
         ConfigSource source = new ConfigSource(new ConfigPublisher.Content(0, candidate), Origin.BACKEND);
-        ConfigEntries entries = proposal(
-                        source, current == null ? overrides : current.proposal().overrides())
-                .entries();
+        Proposal proposal = proposal(
+                source, current == null ? overrides : current.proposal().overrides());
         KeyUsage usage = new KeyUsage();
         List<String> problems = List.of();
         try {
-            settings.codec().decode(entries, usage);
+            settings.codec().decode(proposal.entries(), usage);
         } catch (InvalidConfigException e) {
             problems = e.problems();
         }
+        // The codec has not seen the candidate's values of these keys.
+        usage.forgetPlain(proposal.matched().keys());
         return AnswerEntry.format(
                 candidate,
                 problems,

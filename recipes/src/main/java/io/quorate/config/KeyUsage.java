@@ -44,6 +44,10 @@ final class KeyUsage implements ConfigCodec.KeyReport {
                 .toList();
     }
 
+    void forgetPlain(Set<String> keys) {
+        plain.removeAll(keys);
+    }
+
     boolean isPlain(String key) {
         return plain.contains(key);
     }

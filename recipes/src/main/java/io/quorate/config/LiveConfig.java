@@ -14,6 +14,7 @@ import io.quorate.recipe.Listeners;
 import io.quorate.recipe.PersistentWatch;
 import io.quorate.recipe.RecipeHost;
 import io.quorate.recipe.Timer;
+import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
@@ -209,7 +210,7 @@ final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> implements 
     }
 
     /** Returns the published state, the history and the last good file, the newest first. */
-    private List<ConfigSource> earlierStates(List<ConfigPublisher.Content> history) {
+    private List<ConfigSource> earlierStates(ConfigSource forAll, List<ConfigPublisher.Content> history) {
         List<ConfigSource> states = new ArrayList<>();
         history.forEach(content -> states.add(new ConfigSource(content, Origin.HISTORY)));
         try {
@@ -223,7 +224,7 @@ final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> implements 
         } catch (IOException | RuntimeException e) {
             log.warn("Configuration '{}' cannot use its last good file: {}", name(), FileFailure.problems(e));
         }
-        states.add(0, withoutCanary);
+        states.add(0, forAll);
         return states;
     }
 
@@ -307,18 +308,29 @@ final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> implements 
 
         @Override
         public CompletableFuture<List<ConfigSource>> readEarlierStates() {
+            ConfigSource forAll = withoutCanary;
             CompletableFuture<List<ConfigSource>> states = new CompletableFuture<>();
             var unused = context()
-                    .call(session -> new ConfigHistory(session, name(), settings.keys()).contents())
-                    .whenComplete((history, failure) -> runUnlessClosed(() -> {
-                        if (failure == null) {
-                            states.complete(earlierStates(history));
-                        } else {
-                            log.debug("Configuration '{}' cannot read its history", name(), failure);
-                            states.completeExceptionally(failure);
-                        }
-                    }));
+                    .call(this::readHistory)
+                    .whenCompleteAsync(
+                            (history, failure) -> runUnlessClosed(() -> {
+                                if (failure == null) {
+                                    states.complete(earlierStates(forAll, history));
+                                } else {
+                                    log.debug("Configuration '{}' cannot read its history", name(), failure);
+                                    states.completeExceptionally(failure);
+                                }
+                            }),
+                            serialExecutor());
             return states;
+        }
+
+        /** Reads the root last. The watch reports each publish before that reply, so the history has no later state. */
+        private CompletableFuture<List<ConfigPublisher.Content>> readHistory(Session session) {
+            return new ConfigHistory(session, name(), settings.keys())
+                    .contents()
+                    .thenCompose(history ->
+                            session.get(settings.keys().root(), Read.LATEST).thenApply(root -> history));
         }
 
         private String family() {

@@ -101,6 +101,7 @@ final class ConfigWatchersTest {
     }
 
     private static void publish(Quorate quorate, String discount) throws InterruptedException {
-        quorate.configPublisher("prices").publish(ConfigUpdate.create().set("discount", discount));
+        quorate.configPublisher("prices")
+                .publish(ConfigUpdate.create().set("discount", discount).force());
     }
 }

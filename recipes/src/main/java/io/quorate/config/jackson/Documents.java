@@ -46,13 +46,9 @@ final class Documents {
         keys.unknown(path, "unknown key" + hint);
     }
 
-    /** Reports whether tools may show a document. An unknown property may be a secret of another release. */
-    static void report(ConfigEntries entries, Class<?> type, boolean hasUnknownProperties, ConfigCodec.KeyReport keys) {
-        if (mayContainSecret(type, new HashSet<>())) {
-            entries.keys().forEach(keys::secret);
-        } else if (!hasUnknownProperties) {
-            entries.keys().forEach(keys::plain);
-        }
+    /** Returns whether tools must not show a document of a type. */
+    static boolean mayContainSecret(Class<?> type) {
+        return mayContainSecret(type, new HashSet<>());
     }
 
     /** Only records, enums and classes of the JDK are certain. Any other class may have a subclass with a secret. */

@@ -83,12 +83,19 @@ public final class JacksonCodec<T> implements ConfigCodec<T>, ValueCodec<T> {
     @Override
     public T decode(ConfigEntries entries, KeyReport keys) {
         Bytes document = Documents.only(entries);
+        boolean isSecret = Documents.mayContainSecret(type);
+        if (isSecret) {
+            entries.keys().forEach(keys::secret);
+        }
         int unknown = 0;
         while (unknown < Documents.MAX_UNKNOWN && reportUnknown(document, unknown, keys)) {
             unknown++;
         }
         T value = read(reader.without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES), document);
-        Documents.report(entries, type, unknown > 0, keys);
+        // An unknown property may be a secret of another release.
+        if (!isSecret && unknown == 0) {
+            entries.keys().forEach(keys::plain);
+        }
         return value;
     }
 

@@ -149,8 +149,9 @@ final class JacksonCodecTest {
         Reports reports = new Reports();
 
         codec.decode(ConfigEntries.ofText(Map.of("app", "{\"name\": \"a\", \"pool\": null}")), reports);
-        JacksonCodec.of(new ObjectMapper(), Login.class)
-                .decode(ConfigEntries.ofText(Map.of("login", "{\"passwords\": {}}")), reports);
+        assertThatThrownBy(() -> JacksonCodec.of(new ObjectMapper(), Login.class)
+                        .decode(ConfigEntries.ofText(Map.of("login", "{}")), reports))
+                .isInstanceOf(InvalidConfigException.class);
 
         assertThat(reports.lines).containsExactly("app: plain", "login: secret");
     }

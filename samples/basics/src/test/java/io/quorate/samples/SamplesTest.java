@@ -284,6 +284,8 @@ final class SamplesTest {
                         "changed [pool/maxSize]",
                         "runs Pool[minSize=2, maxSize=16, timeout=PT30S]",
                         " ben publishes maxSize = 1",
+                        "stopped [shop-1: pool: minSize is above maxSize]",
+                        " ben forces it",
                         "refused [pool: minSize is above maxSize]",
                         "still Pool[minSize=2, maxSize=16, timeout=PT30S]",
                         "differs [pool/maxSize]",

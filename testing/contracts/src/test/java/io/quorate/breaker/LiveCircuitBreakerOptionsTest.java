@@ -70,7 +70,10 @@ final class LiveCircuitBreakerOptionsTest {
         publish(ConfigUpdate.create().set("failureRatio", "0.9"));
         model.eventually(() -> breaker.options().failureRatio() == 0.9, "the breaker has the new ratio");
 
-        publish(ConfigUpdate.create().set("failureRatio", "9").set("sleepWindow", "1s"));
+        publish(ConfigUpdate.create()
+                .set("failureRatio", "9")
+                .set("sleepWindow", "1s")
+                .force());
 
         model.eventually(() -> watcher.rejection().isPresent(), "the change is refused");
         assertThat(watcher.rejection().orElseThrow().reasons())

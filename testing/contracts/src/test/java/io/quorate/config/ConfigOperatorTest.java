@@ -63,7 +63,7 @@ final class ConfigOperatorTest extends RecipeContract {
                 ConfigUpdate.create().remove("min").set("max", "3").set("step", "1"));
 
         assertThat(publisher.diff(first.revision(), second.revision()))
-                .hasToString(first.revision() + " -> " + second.revision() + "\n- min\n+ step\n* max");
+                .hasToString(first.revision() + " -> " + second.revision() + ", - min, + step, * max");
         Publication third = publisher.rollbackTo(first.revision(), "bo");
         assertThat(publisher.history()).containsExactly(third, second, first);
         assertThat(third.toString()).contains("bo", "Roll back to revision " + first.revision());

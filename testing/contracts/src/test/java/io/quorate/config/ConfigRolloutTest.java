@@ -9,6 +9,7 @@ import io.quorate.spi.testing.BackendFixture;
 import io.quorate.spi.testing.ModelFixture;
 import io.quorate.testing.RecipeContract;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -229,10 +230,20 @@ final class ConfigRolloutTest extends RecipeContract {
 
         ConfigWatcher<Limits> restarted = start("a");
 
-        assertThat(restarted.current().value().max()).isEqualTo(4);
+        ConfigSnapshot<Limits> first = restarted.current();
+        assertThat(first.value().max()).isEqualTo(4);
         await(publisher.withdrawCanaryAsync());
         settle();
         assertThat(await(publisher.statusAsync()).refusing()).isEmpty();
+        assertThat(restarted.current()).isSameAs(first);
+    }
+
+    @Test
+    void overriddenKeyIsNotReportedAsPlain(@TempDir Path directory) throws IOException {
+        start("a", watcher().overrideFile(Files.writeString(directory.resolve("override"), "max=7")));
+
+        assertThat(await(publisher.checkAsync(max(5).set("min", "2"))).plainKeys())
+                .containsExactly("min");
     }
 
     @Test

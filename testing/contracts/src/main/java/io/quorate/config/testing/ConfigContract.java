@@ -76,7 +76,8 @@ public abstract class ConfigContract extends ConfigFaultContract {
         ConfigPublisher publisher = open("publisher").configPublisher(NAME);
         List<Integer> committed = new ArrayList<>();
         for (int i = 1; i <= publishes(); i++) {
-            await(publisher.publishAsync(uniform(50, i)));
+            // A check would let the readers catch up before each publish.
+            await(publisher.publishAsync(uniform(50, i).force()));
             committed.add(i);
         }
 
@@ -92,7 +93,7 @@ public abstract class ConfigContract extends ConfigFaultContract {
         ConfigPublisher publisher = client.configPublisher(NAME);
         List<Integer> committed = new ArrayList<>();
         for (int i = 1; i <= 6; i++) {
-            await(publisher.publishAsync(uniform(400, i)));
+            await(publisher.publishAsync(uniform(400, i).force()));
             committed.add(i);
         }
         ConfigPublisher.Publication small = await(publisher.publishAsync(ConfigUpdate.replaceAll(entries(3, 7))));

@@ -162,7 +162,7 @@ abstract class ConfigPublisherContract extends OneConfigWorld {
         assertThat(difference.modified()).containsExactly("max");
         assertThat(difference.before("max")).contains(Bytes.utf8("5"));
         assertThat(difference.after("max")).contains(Bytes.utf8("6"));
-        assertThat(difference).hasToString(from + " -> " + to + "\n- min\n+ timeout\n* max");
+        assertThat(difference).hasToString(from + " -> " + to + ", - min, + timeout, * max");
     }
 
     @Test

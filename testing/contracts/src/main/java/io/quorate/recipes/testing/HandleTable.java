@@ -396,6 +396,6 @@ final class HandleTable {
     private static void publish(Setup setup, String limit) {
         setup.await(setup.other()
                 .configPublisher(NAME)
-                .publishAsync(ConfigUpdate.create().set("limit", limit)));
+                .publishAsync(ConfigUpdate.create().set("limit", limit).force()));
     }
 }

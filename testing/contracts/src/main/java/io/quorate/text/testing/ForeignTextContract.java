@@ -66,8 +66,9 @@ public abstract class ForeignTextContract extends RecipeContract {
                 .start(client);
         ConfigPublisher publisher = client.configPublisher(name);
         for (String limit : List.of(text, "7")) {
-            long revision = await(publisher.publishAsync(ConfigUpdate.create().set("limit", limit)))
-                    .revision();
+            ConfigUpdate update = ConfigUpdate.create().set("limit", limit);
+            assertThat(await(publisher.checkAsync(update)).reasons()).allMatch(Printable::isPrintable);
+            long revision = await(publisher.publishAsync(update.force())).revision();
             eventually(
                     () -> watcher.rejection()
                                     .map(ConfigWatcher.Rejection::revision)
