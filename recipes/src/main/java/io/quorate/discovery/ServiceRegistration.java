@@ -12,6 +12,7 @@ import io.quorate.recipe.RecipeHandle;
 import io.quorate.recipe.RecipeHost;
 import io.quorate.recipe.RecipeState;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
@@ -89,6 +90,7 @@ public interface ServiceRegistration extends RecipeHandle {
         private final Endpoint endpoint;
         private Optional<String> zone = Optional.empty();
         private int weight = 100;
+        private Map<String, String> metadata = Map.of();
         private Duration drainTime = Duration.ofSeconds(5);
 
         private Builder(String name, Endpoint endpoint) {
@@ -115,6 +117,16 @@ public interface ServiceRegistration extends RecipeHandle {
         }
 
         /**
+         * Sets texts that callers can read, such as a version; none by default. A name has printable characters and no
+         * equals sign. All entries together may take 3,000 bytes in UTF-8, counting 11 more for each. Every client can
+         * read them, so leave out secrets.
+         */
+        public Builder metadata(Map<String, String> metadata) {
+            this.metadata = ServiceNote.checkMetadata(Map.copyOf(requireNonNull(metadata, "metadata")));
+            return this;
+        }
+
+        /**
          * Sets how long the instance stays registered after it has been closed, marked as one that takes no new calls;
          * 0 to 1 hour, 5 seconds by default. Callers have this time to notice. With a shorter time, {@code close()}
          * still waits up to 2 seconds for the backend to confirm that the instance leaves.
@@ -130,7 +142,8 @@ public interface ServiceRegistration extends RecipeHandle {
          * @throws SessionClosedException if the client is closed
          */
         public ServiceRegistration start(RecipeHost host) {
-            return GroupRegistration.start(host, name, new Instance(endpoint, zone, weight, false, 0), drainTime);
+            return GroupRegistration.start(
+                    host, name, new Instance(endpoint, zone, weight, false, 0, metadata), drainTime);
         }
     }
 }

@@ -3,8 +3,11 @@ package io.quorate.discovery;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.internal.Printable;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * The registered instances of a service at one revision. All clients that see a service at the same revision see the
@@ -43,20 +46,28 @@ public record ServiceSnapshot(long revision, Origin origin, List<Instance> insta
      * @param draining whether it was closed and takes no new calls
      * @param registered the revision at which it registered, which identifies it: one that registers again is another
      *     one
+     * @param metadata the texts that it has published for its callers, sorted by name
      */
-    public record Instance(Endpoint endpoint, Optional<String> zone, int weight, boolean draining, long registered) {
+    public record Instance(
+            Endpoint endpoint,
+            Optional<String> zone,
+            int weight,
+            boolean draining,
+            long registered,
+            Map<String, String> metadata) {
 
         private static final int MAX_WEIGHT = 1_000;
         private static final int MAX_ZONE_LENGTH = 64;
 
         /**
-         * Checks the zone and the weight.
+         * Checks the zone and the weight, and copies the metadata.
          *
-         * @throws IllegalArgumentException if {@link ServiceRegistration.Builder} would refuse them
+         * @throws IllegalArgumentException if {@link ServiceRegistration.Builder} would refuse the zone or the weight
          */
         public Instance {
             zone.ifPresent(Instance::checkZone);
             checkWeight(weight);
+            metadata = Collections.unmodifiableMap(new TreeMap<>(metadata));
         }
 
         static String checkZone(String zone) {
@@ -76,7 +87,12 @@ public record ServiceSnapshot(long revision, Origin origin, List<Instance> insta
         }
 
         Instance asDraining() {
-            return new Instance(endpoint, zone, weight, true, registered);
+            return new Instance(endpoint, zone, weight, true, registered, metadata);
+        }
+
+        @Override
+        public String toString() {
+            return Printable.describe(this);
         }
     }
 }

@@ -19,8 +19,8 @@ final class SelectionTest {
 
     private static List<Peer> peers(int... weights) {
         return IntStream.range(0, weights.length)
-                .mapToObj(i ->
-                        new Peer(new Instance(new Endpoint("pay", i + 1), Optional.empty(), weights[i], false, i + 1)))
+                .mapToObj(i -> new Peer(
+                        new Instance(new Endpoint("pay", i + 1), Optional.empty(), weights[i], false, i + 1, Map.of())))
                 .toList();
     }
 

@@ -151,7 +151,7 @@ final class BalancerTimesTest extends RecipeContract {
     private ServiceBalancer balancerOf(int count) {
         Quorate client = open("instances");
         for (int port = 1; port <= count; port++) {
-            Instance instance = new Instance(new Endpoint("pay", port), Optional.empty(), 100, false, 0);
+            Instance instance = new Instance(new Endpoint("pay", port), Optional.empty(), 100, false, 0, Map.of());
             instances.put(
                     port,
                     Membership.builder(NAME)
