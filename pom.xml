@@ -118,6 +118,8 @@
     <spring-boot.version>4.2.0</spring-boot.version>
     <!-- The version of Spring Cloud Commons for that version of Spring Boot. -->
     <spring-cloud.version>5.1.0</spring-cloud.version>
+    <spring-boot.oldest>3.5.16</spring-boot.oldest>
+    <spring-cloud.oldest>4.3.3</spring-cloud.oldest>
     <spring.version>7.1.0</spring.version>
     <zookeeper.version>3.9.7</zookeeper.version>
   </properties>

@@ -15,10 +15,7 @@
   <description>Quorate as beans of a Spring Boot application, version 3.5 or 4.</description>
 
   <properties>
-    <!-- The module is compiled against this version, and its tests run on it and on spring-boot.version, which can be 4.0.0 or newer. -->
-    <spring-boot.oldest>3.5.16</spring-boot.oldest>
-    <spring-cloud.oldest>4.3.3</spring-cloud.oldest>
-    <!-- What that version brings. -->
+    <!-- The module is compiled against spring-boot.oldest, which brings this version. Its tests also run on spring-boot.version, which can be 4.0.0 or newer. -->
     <micrometer.version>1.15.12</micrometer.version>
     <!-- Spring 6 has annotations whose own annotations are not on the class path. -->
     <lint>all,-classfile,-processing</lint>
@@ -151,6 +148,11 @@
       <version>${spring-cloud.oldest}</version>
       <optional>true</optional>
     </dependency>
+    <dependency>
+      <groupId>io.projectreactor</groupId>
+      <artifactId>reactor-core</artifactId>
+      <optional>true</optional>
+    </dependency>
 
     <dependency>
       <groupId>com.zaxxer</groupId>
@@ -196,7 +198,7 @@
               <!-- Otherwise the plugin sees classes that are up to date, and does nothing. -->
               <useIncrementalCompilation>true</useIncrementalCompilation>
               <includes>
-                <include>io/quorate/spring/QuorateProperties.java</include>
+                <include>io/quorate/spring/**/*Properties.java</include>
               </includes>
               <compilerArgs combine.self="override" />
               <annotationProcessorPaths combine.self="override">

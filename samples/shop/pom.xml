@@ -77,6 +77,16 @@
       </exclusions>
     </dependency>
     <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-commons</artifactId>
+      <version>${spring-cloud.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-context</artifactId>
+      <version>${spring-cloud.version}</version>
+    </dependency>
+    <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
       <scope>runtime</scope>
@@ -101,6 +111,12 @@
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-loadbalancer</artifactId>
+      <version>${spring-cloud.version}</version>
       <scope>test</scope>
     </dependency>
     <!-- The model classes against which the tests check the manifest. -->
@@ -132,6 +148,65 @@
           <!-- Spring finds path variables by the names of the parameters. -->
           <parameters>true</parameters>
         </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- One test on the oldest version, whose libraries replace those of the newest. -->
+            <id>oldest-spring-boot</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <skipTests>${test.quick}</skipTests>
+              <forkCount>1</forkCount>
+              <reportNameSuffix>spring-boot-${spring-boot.oldest}</reportNameSuffix>
+              <includes>
+                <include>**/SpringCloudTest.java</include>
+              </includes>
+              <classpathDependencyExcludes>
+                <classpathDependencyExclude>org.springframework*:*</classpathDependencyExclude>
+                <classpathDependencyExclude>io.micrometer:*</classpathDependencyExclude>
+                <classpathDependencyExclude>io.projectreactor*:*</classpathDependencyExclude>
+                <classpathDependencyExclude>org.apache.tomcat.embed:*</classpathDependencyExclude>
+                <classpathDependencyExclude>com.fasterxml.jackson*:*</classpathDependencyExclude>
+                <classpathDependencyExclude>tools.jackson*:*</classpathDependencyExclude>
+                <classpathDependencyExclude>org.yaml:*</classpathDependencyExclude>
+                <classpathDependencyExclude>jakarta.annotation:*</classpathDependencyExclude>
+              </classpathDependencyExcludes>
+              <additionalClasspathDependencies>
+                <additionalClasspathDependency>
+                  <groupId>org.springframework.boot</groupId>
+                  <artifactId>spring-boot-starter-web</artifactId>
+                  <version>${spring-boot.oldest}</version>
+                  <exclusions>
+                    <exclusion>
+                      <groupId>org.springframework.boot</groupId>
+                      <artifactId>spring-boot-starter-logging</artifactId>
+                    </exclusion>
+                  </exclusions>
+                </additionalClasspathDependency>
+                <additionalClasspathDependency>
+                  <groupId>org.springframework.boot</groupId>
+                  <artifactId>spring-boot-starter-actuator</artifactId>
+                  <version>${spring-boot.oldest}</version>
+                  <exclusions>
+                    <exclusion>
+                      <groupId>org.springframework.boot</groupId>
+                      <artifactId>spring-boot-starter-logging</artifactId>
+                    </exclusion>
+                  </exclusions>
+                </additionalClasspathDependency>
+                <additionalClasspathDependency>
+                  <groupId>org.springframework.cloud</groupId>
+                  <artifactId>spring-cloud-loadbalancer</artifactId>
+                  <version>${spring-cloud.oldest}</version>
+                </additionalClasspathDependency>
+              </additionalClasspathDependencies>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>

@@ -12,7 +12,9 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
                 "io.micrometer.core.instrument..",
                 "com.zaxxer.hikari",
                 "io.quorate",
+                "io.quorate.breaker",
                 "io.quorate.config",
+                "io.quorate.discovery",
                 "io.quorate.embedded..",
                 "io.quorate.job",
                 "io.quorate.leader",
@@ -29,6 +31,8 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
                 "org.aopalliance..",
                 "org.jspecify.annotations",
                 "org.junit.jupiter.api.extension",
-                "org.springframework..");
+                "org.slf4j",
+                "org.springframework..",
+                "reactor.core..");
     }
 }

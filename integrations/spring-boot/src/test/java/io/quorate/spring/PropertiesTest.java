@@ -25,7 +25,7 @@ final class PropertiesTest {
     @Test
     void guideListsEveryPropertyWithItsDefault() throws IOException {
         Map<String, String> documented = new TreeMap<>();
-        ROW.matcher(Files.readString(GUIDE))
+        ROW.matcher(Files.readString(GUIDE) + Files.readString(GUIDE.resolveSibling("spring-cloud.md")))
                 .results()
                 .forEach(row -> documented.put(row.group(1), String.valueOf(row.group(2))));
         Map<String, String> described = described();

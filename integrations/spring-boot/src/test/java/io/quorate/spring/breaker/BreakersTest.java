@@ -1,0 +1,260 @@
+package io.quorate.spring.breaker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.Quorate;
+import io.quorate.breaker.CircuitBreaker;
+import io.quorate.breaker.CircuitBreakerOpenException;
+import io.quorate.breaker.CircuitBreakerOptions;
+import io.quorate.embedded.testing.TestEnsemble;
+import io.quorate.spi.Backend;
+import io.quorate.spring.QuorateAutoConfiguration;
+import java.io.EOFException;
+import java.net.ConnectException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
+import org.springframework.cloud.client.circuitbreaker.CircuitBreakerFactory;
+import org.springframework.cloud.client.circuitbreaker.Customizer;
+import org.springframework.cloud.client.circuitbreaker.NoFallbackAvailableException;
+import org.springframework.cloud.context.environment.EnvironmentManager;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+
+final class BreakersTest {
+
+    private final ApplicationContextRunner application = new ApplicationContextRunner()
+            .withConfiguration(
+                    AutoConfigurations.of(QuorateAutoConfiguration.class, QuorateBreakerAutoConfiguration.class))
+            .withPropertyValues("quorate.uri=embedded:");
+
+    private ApplicationContextRunner with(String... properties) {
+        return application.withPropertyValues(
+                Stream.of(properties).map("quorate.breakers."::concat).toArray(String[]::new));
+    }
+
+    private static CircuitBreakerFactory<?, ?> factory(ApplicationContext context) {
+        return context.getBean(CircuitBreakerFactory.class);
+    }
+
+    private static CircuitBreakerOptions options(ApplicationContext context, String name) {
+        return context.getBean(CircuitBreakers.class).get(name).options();
+    }
+
+    private static String fail() {
+        throw new IllegalStateException("down");
+    }
+
+    static Stream<String> ids() {
+        return Stream.of("Bank#pay(String,int)", "https://bank/pay/", "x".repeat(300));
+    }
+
+    @ParameterizedTest
+    @MethodSource("ids")
+    void failuresOfOneInstanceOpenTheBreakerOfAnother(String id) {
+        try (TestEnsemble quorum = TestEnsemble.start(1)) {
+            ApplicationContextRunner instance = with(
+                            "defaults.request-volume-threshold=1",
+                            "defaults.minimum-voting-instances=1",
+                            "defaults.open-circuit-duration=1h")
+                    .withBean(Backend.class, () -> quorum.ensemble().backend());
+            instance.run(one -> instance.run(other -> {
+                CircuitBreakers breakers = one.getBean(CircuitBreakers.class);
+                await().until(() -> breakers.get(id).view().authority() == CircuitBreaker.Authority.CLUSTER);
+                assertThat(factory(one).create(id).run(BreakersTest::fail, Throwable::getMessage))
+                        .isEqualTo("down");
+
+                await().until(() ->
+                        other.getBean(CircuitBreakers.class).get(id).view().state() == CircuitBreaker.State.OPEN);
+                assertThatThrownBy(() -> factory(other).create(id).run(() -> "paid"))
+                        .isInstanceOf(NoFallbackAvailableException.class)
+                        .hasCauseInstanceOf(CircuitBreakerOpenException.class);
+                assertThat(factory(other).create(id + "2").run(() -> "paid")).isEqualTo("paid");
+            }));
+        }
+    }
+
+    @Test
+    void everyOptionHasAProperty() {
+        Map<String, String> values = new HashMap<>(Map.of(
+                "request-volume-threshold",
+                "7",
+                "failure-ratio",
+                "0.1",
+                "minimum-response-time",
+                "1s",
+                "slow-ratio",
+                "0.2",
+                "open-circuit-duration",
+                "2s",
+                "sleep-window",
+                "3s",
+                "permitted-probes",
+                "8",
+                "probe-timeout",
+                "4s",
+                "rolling-window",
+                "6s",
+                "minimum-voting-instances",
+                "9"));
+        values.put("enabled", "false");
+        with(values.entrySet().stream().map(value -> "instances.bank." + value).toArray(String[]::new))
+                .withInitializer(context ->
+                        context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
+                .run(context -> assertThat(context.getBean(Quorate.class)
+                                .circuitBreaker("bank")
+                                .options())
+                        .isEqualTo(CircuitBreakerOptions.builder()
+                                .properties(values)
+                                .build()));
+    }
+
+    @Test
+    void propertiesSayWhichExceptionsCount() {
+        with(
+                        "defaults.failure-exceptions=java.io.IOException",
+                        "instances.bank.ignored-exceptions[0]=java.io.EOFException")
+                .run(context -> {
+                    CircuitBreaker breaker =
+                            context.getBean(CircuitBreakers.class).get("bank");
+                    await().until(() -> breaker.view().authority() == CircuitBreaker.Authority.CLUSTER);
+                    Stream.of(
+                                    new ConnectException(),
+                                    new EOFException(),
+                                    new InterruptedException(),
+                                    new IllegalStateException())
+                            .forEach(failure -> breaker.acquirePermission().onError(failure));
+                    assertThat(breaker.view().window()).isEqualTo(new CircuitBreaker.CallCounts(2, 1, 0));
+                });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"[Bank#pay(String)]", ".Bank#pay(String)", ".bankpaystring"})
+    void propertiesReachIdsWithPunctuation(String key) {
+        with("instances" + key + ".permitted-probes=9")
+                .run(context -> assertThat(Stream.of("Bank#pay(String)", "BankpayString", "Bank#pay(int)")
+                                .map(id -> options(context, id).permittedProbes()))
+                        .containsExactly(9, 9, 3));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            defaults.failure-ratio=50                    | quorate.breakers.defaults: failureRatio
+            instances.bank.rolling-window=1h             | quorate.breakers.instances.bank: rollingWindow
+            instances.bank.failure-rate=0.5              | failure-rate] were left unbound
+            bank.failure-ratio=0.5                       | bank.failure-ratio] were left unbound
+            defaults.sleep-window=soon                   | soon
+            defaults.ignored-exceptions=java.lang.String | is not an exception
+            defaults.failure-exceptions=no.Such          | no.Such
+            """)
+    void wrongPropertyEndsTheStart(String property, String message) {
+        with(property)
+                .run(context -> assertThat(context).getFailure().rootCause().hasMessageContaining(message));
+    }
+
+    static class Customizers {
+
+        @Bean
+        Customizer<QuorateCircuitBreakerFactory> emptyAnswerIsAFailure() {
+            return factory -> factory.configure(breaker -> breaker.options().failureResult(""::equals), "bank");
+        }
+
+        @Bean
+        Customizer<QuorateCircuitBreakerFactory> numbers() {
+            return factory -> {
+                factory.configureDefault(id -> CircuitBreakerOptions.builder()
+                        .slowRatio(0.1)
+                        .failureRatio(0.1)
+                        .build());
+                factory.configure(
+                        breaker -> breaker.options().permittedProbes(30).requestVolumeThreshold(30), "bank");
+            };
+        }
+    }
+
+    @Test
+    void specificSettingsTakePrecedence() {
+        with(
+                        "defaults.failure-ratio=0.2",
+                        "defaults.permitted-probes=20",
+                        "instances.bank.request-volume-threshold=40",
+                        "instances.pay.permitted-probes=50")
+                .withUserConfiguration(Customizers.class)
+                .run(context -> {
+                    assertThat(options(context, "bank"))
+                            .returns(0.1, CircuitBreakerOptions::slowRatio)
+                            .returns(0.2, CircuitBreakerOptions::failureRatio)
+                            .returns(30, CircuitBreakerOptions::permittedProbes)
+                            .returns(40, CircuitBreakerOptions::requestVolumeThreshold)
+                            .matches(options -> options.failureResult().test(""));
+                    factory(context).create("pay", "bank");
+                    assertThat(options(context, "pay"))
+                            .returns(50, CircuitBreakerOptions::permittedProbes)
+                            .returns(40, CircuitBreakerOptions::requestVolumeThreshold);
+                });
+    }
+
+    @Test
+    void breakerOfTheApplicationKeepsItsOtherOptions() {
+        with("defaults.permitted-probes=9").run(context -> {
+            CircuitBreaker.of(
+                    context.getBean(Quorate.class),
+                    "own",
+                    CircuitBreakerOptions.builder().slowRatio(0.1).build());
+            assertThat(options(context, "own"))
+                    .returns(0.1, CircuitBreakerOptions::slowRatio)
+                    .returns(9, CircuitBreakerOptions::permittedProbes);
+        });
+    }
+
+    @Test
+    void runningBreakerFollowsValidChanges() {
+        application
+                .withConfiguration(AutoConfigurations.of(ConfigurationPropertiesRebinderAutoConfiguration.class))
+                .withBean(EnvironmentManager.class)
+                .run(context -> {
+                    CircuitBreaker breaker =
+                            context.getBean(CircuitBreakers.class).get("bank");
+                    EnvironmentManager environment = context.getBean(EnvironmentManager.class);
+                    environment.setProperty("quorate.breakers.instances.bank.permitted-probes", "9");
+                    assertThat(breaker.options().permittedProbes()).isEqualTo(9);
+
+                    environment.setProperty("quorate.breakers.instances.bank.permitted-probes", "0");
+                    environment.setProperty("quorate.breakers.instances.bank.typo", "1");
+                    environment.setProperty("quorate.breakers.instances.bank.permitted-probes", "8");
+                    assertThat(breaker.options().permittedProbes()).isEqualTo(9);
+
+                    environment.reset();
+                    assertThat(breaker.options().permittedProbes()).isEqualTo(3);
+                });
+    }
+
+    @Test
+    void otherFactoryStays() {
+        application.run(other -> application
+                .withBean("other", CircuitBreakerFactory.class, () -> factory(other))
+                .run(context -> assertThat(context)
+                        .hasSingleBean(CircuitBreakers.class)
+                        .getBeanNames(CircuitBreakerFactory.class)
+                        .containsExactly("other")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"quorate", "spring.cloud.circuitbreaker.quorate"})
+    void switchRemovesTheFactory(String prefix) {
+        application
+                .withPropertyValues(prefix + ".enabled=false")
+                .run(context -> assertThat(context).doesNotHaveBean(CircuitBreakerFactory.class));
+    }
+}
