@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNullElse;
 import io.quorate.config.Secret;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -48,12 +47,12 @@ record BindingUse(
         implements PropertyUse {
 
     @Override
-    public List<String> tryWith(ConfigurableEnvironment environment, Consumer<ConfigurationPropertyName> onSecret) {
+    public List<String> tryWith(ConfigurableEnvironment environment, Observer observer) {
         Binder binder = new Binder(
                 ConfigurationPropertySources.get(environment),
                 new PropertySourcesPlaceholdersResolver(environment),
                 conversion);
-        ValueProblems values = new ValueProblems(onSecret);
+        ValueProblems values = new ValueProblems(observer);
         BindHandler handler = annotation.ignoreUnknownFields()
                 ? values
                 : new NoUnboundElementsBindHandler(values, new UnboundElementsSourceFilter());
@@ -94,17 +93,17 @@ record BindingUse(
     /** Continues after a value that does not convert, so that the binder reads all keys. */
     private final class ValueProblems extends AbstractBindHandler {
         private final List<String> problems = new ArrayList<>();
-        private final Consumer<ConfigurationPropertyName> onSecret;
+        private final Observer observer;
 
-        ValueProblems(Consumer<ConfigurationPropertyName> onSecret) {
+        ValueProblems(Observer observer) {
 
-            this.onSecret = onSecret;
+            this.observer = observer;
         }
 
         @Override
         public <T> Bindable<T> onStart(ConfigurationPropertyName name, Bindable<T> bindable, BindContext context) {
             if (bindable.getType().toString().contains(Secret.class.getName())) {
-                onSecret.accept(name);
+                observer.onSecret(name);
             }
             return bindable;
         }

@@ -6,6 +6,7 @@ import io.quorate.BackendUnavailableException;
 import io.quorate.Quorate;
 import io.quorate.QuorateException;
 import io.quorate.Subscription;
+import io.quorate.config.ConfigSnapshot;
 import io.quorate.config.ConfigWatcher;
 import io.quorate.internal.EscapingLogger;
 import java.util.ArrayList;
@@ -24,10 +25,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.springframework.beans.factory.BeanFactoryInitializer;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.logging.LogLevel;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
@@ -36,7 +40,11 @@ import org.springframework.core.env.ConfigurableEnvironment;
  * <p>Spring creates a {@link BeanFactoryInitializer} before the other beans, so they see the values. Only the client
  * and the beans that it needs come earlier.
  */
-final class ConfigImports implements BeanFactoryInitializer<ListableBeanFactory>, SmartLifecycle {
+final class ConfigImports
+        implements BeanFactoryInitializer<ListableBeanFactory>,
+                SmartLifecycle,
+                ApplicationListener<ContextRefreshedEvent>,
+                DisposableBean {
 
     /** Applies changed properties to the beans. */
     interface Refresh {
@@ -49,6 +57,9 @@ final class ConfigImports implements BeanFactoryInitializer<ListableBeanFactory>
     private final ConfigurableEnvironment environment;
     private final Map<ImportCodec, ConfigWatcher<Map<String, String>>> watchers = new LinkedHashMap<>();
     private final List<Subscription> subscriptions = new CopyOnWriteArrayList<>();
+
+    /** The records that lack the outcome of this start. */
+    private final List<StartRecord> starts = new CopyOnWriteArrayList<>();
 
     /** Keeps two imports from refreshing the beans at the same time. */
     private final ReentrantLock changing = new ReentrantLock();
@@ -73,6 +84,7 @@ final class ConfigImports implements BeanFactoryInitializer<ListableBeanFactory>
         List<ImportCodec> codecs = new ArrayList<>();
         for (ImportLoader.Marker marker : markers(environment)) {
             ImportCodec codec = new ImportCodec(marker, environment, uses);
+            environment.getPropertySources().addBefore(marker.getName(), codec.recorder());
             environment.getPropertySources().addBefore(marker.getName(), codec.source(Map.of()));
             codecs.add(codec);
         }
@@ -97,7 +109,9 @@ final class ConfigImports implements BeanFactoryInitializer<ListableBeanFactory>
         } catch (ExecutionException | TimeoutException e) {
             loaded.forEach(future -> future.cancel(false));
         }
-        watchers.forEach((codec, watcher) -> replace(codec, first(codec.location(), watcher)));
+        for (ImportCodec codec : codecs) {
+            replace(codec, first(quorate, codec, requireNonNull(watchers.get(codec))));
+        }
         applyLogLevels();
     }
 
@@ -111,28 +125,48 @@ final class ConfigImports implements BeanFactoryInitializer<ListableBeanFactory>
         }
     }
 
-    private static Map<String, String> first(ImportLocation location, ConfigWatcher<Map<String, String>> watcher) {
+    private Map<String, String> first(Quorate quorate, ImportCodec codec, ConfigWatcher<Map<String, String>> watcher)
+            throws InterruptedException {
+        ImportLocation location = codec.location();
+        ConfigSnapshot<Map<String, String>> snapshot;
         try {
-            if (watcher.current().revision() == 0) {
-                log.warn("The import {} has no values: nothing valid is published under that name", location);
-            }
-            return watcher.current().value();
+            snapshot = watcher.current();
         } catch (BackendUnavailableException e) {
-            if (location.isRequired() && !watcher.isConnected()) {
-                throw new StartException(
-                        "The import " + location + " cannot be read: " + e.getMessage(),
-                        "Start the backend, give the import a last-good-file, or put optional: before it.",
-                        e);
-            }
-            if (location.isRequired()) {
-                throw new StartException(
-                        "The import " + location + " has no valid revision: " + e.getMessage(),
-                        "Publish one, give the property a default, or put optional: before the import.",
-                        e);
-            }
-            log.warn("The application starts without the import {}: {}", location, e.getMessage());
-            return Map.of();
+            return without(location, watcher, String.valueOf(e.getMessage()));
         }
+        if (!watcher.isConnected()) {
+            return snapshot.value();
+        }
+        StartRecord start =
+                new StartRecord(quorate, location.name(), environment.getProperty("spring.application.name", ""));
+        Map<String, String> properties = start.choose(snapshot, codec);
+        starts.add(start);
+        if (snapshot.revision() == 0) {
+            if (snapshot.origin() == ConfigSnapshot.Origin.HISTORY && !start.hasEverStarted()) {
+                // The defaults are no last good state of an application that has never run on them.
+                return without(
+                        location,
+                        watcher,
+                        watcher.rejection()
+                                .map(refused -> String.join("; ", refused.reasons()))
+                                .orElse(""));
+            }
+            log.warn("The import {} has no values: nothing valid is published under that name", location);
+        }
+        return properties;
+    }
+
+    private static Map<String, String> without(ImportLocation location, ConfigWatcher<?> watcher, String reason) {
+        if (location.isRequired()) {
+            throw new StartException(
+                    "The import " + location + " has no valid revision: " + reason,
+                    watcher.isConnected()
+                            ? "Publish one, give the property a default, or put optional: before the import."
+                            : "Start the backend, give the import a last-good-file, or put optional: before it.",
+                    null);
+        }
+        log.warn("The application starts without the import {}: {}", location, reason);
+        return Map.of();
     }
 
     /** Replaces all properties of an import in one step, and returns the names of those that have changed. */
@@ -190,6 +224,20 @@ final class ConfigImports implements BeanFactoryInitializer<ListableBeanFactory>
         } finally {
             changing.unlock();
         }
+    }
+
+    @Override
+    public void onApplicationEvent(ContextRefreshedEvent event) {
+        // The events of child contexts arrive here, too.
+        if (event.getApplicationContext().getAutowireCapableBeanFactory() == beans) {
+            starts.forEach(start -> start.end(true));
+            starts.clear();
+        }
+    }
+
+    @Override
+    public void destroy() {
+        starts.forEach(start -> start.end(false));
     }
 
     @Override

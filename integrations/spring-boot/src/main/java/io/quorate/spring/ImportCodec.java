@@ -47,25 +47,31 @@ final class ImportCodec implements ConfigCodec<Map<String, String>> {
 
     /** Notes that the application has started with these properties. */
     void onStarted(Map<String, String> properties) {
+        uses.addActualTypes();
         unreliable = new Trial(properties).failed;
     }
 
     /** Returns the property source of this import. */
     RecordingSource source(Map<String, String> properties) {
-        return new RecordingSource(location.toString(), properties, lookups);
+        return new RecordingSource(location.toString(), properties, ConcurrentHashMap.newKeySet());
+    }
+
+    /** Returns an empty source that sees the application's lookups. A tool that lists all properties finds no name. */
+    RecordingSource recorder() {
+        return new RecordingSource("lookups for " + location, Map.of(), lookups);
     }
 
     /** Returns the properties, except those that a restart would not apply. It does not try them. */
     Map<String, String> properties(ConfigEntries entries) {
         Map<String, String> properties = new LinkedHashMap<>();
         Map<String, String> spellings = new HashMap<>();
-        ImportLocation.values(entries).forEach((key, value) -> {
+        location.values(entries).forEach((key, value) -> {
             // The keys of a map may differ in case or in dashes only, so other spellings are not compared here.
             String other = spellings.put(location.propertyOf(key), key);
             if (other != null) {
                 throw new InvalidConfigException(key + ": occurs twice, also as '" + other + "'; remove one");
             }
-            if (!isReadEarly(nameOf(key))) {
+            if (!isReadEarly(location.nameOf(key))) {
                 properties.put(location.propertyOf(key), value);
             }
         });
@@ -80,18 +86,19 @@ final class ImportCodec implements ConfigCodec<Map<String, String>> {
     @Override
     public Map<String, String> decode(ConfigEntries entries, KeyReport keys) {
         Trial trial = new Trial(properties(entries));
-        Set<ConfigurationPropertyName> lookedUp = RecordingSource.canonical(lookups);
+        trial.wanted.addAll(lookups);
         boolean areAllPlain = true;
-        for (String key : ImportLocation.values(entries).keySet()) {
-            ConfigurationPropertyName name = nameOf(key);
-            boolean isRead = trial.read.contains(location.propertyOf(key));
+        for (String key : location.values(entries).keySet()) {
+            ConfigurationPropertyName name = location.nameOf(key);
+            String property = location.propertyOf(key);
+            boolean isRead = trial.read.contains(property);
             if (isReadEarly(name)) {
                 keys.unknown(key, "Spring reads it before Quorate connects; set it in application.properties");
             } else if (trial.isSecret(name)) {
                 keys.secret(entries.keys().contains(key) ? key : ConfigEntries.DOCUMENT);
             } else if (isRead) {
                 keys.plain(key);
-            } else if (!trial.wanted.contains(name) && !lookedUp.contains(name)) {
+            } else if (!trial.wanted.find(property)) {
                 keys.unknown(key, "unknown key; no @Value and no @ConfigurationProperties uses it");
             }
             areAllPlain &= isRead;
@@ -102,16 +109,13 @@ final class ImportCodec implements ConfigCodec<Map<String, String>> {
         return trial.result();
     }
 
-    private ConfigurationPropertyName nameOf(String key) {
-        return RecordingSource.canonical(location.propertyOf(key));
-    }
-
     private boolean isReadEarly(ConfigurationPropertyName name) {
         return readEarly.contains(name) || uses.isBoundEarly(name);
     }
 
     /** Tries properties in a copy of the environment. */
-    private final class Trial {
+    private final class Trial implements PropertyUse.Observer {
+        private final RecordingSource candidate;
         private final Map<String, String> properties;
         private final Set<String> problems = new LinkedHashSet<>();
         private final Set<PropertyUse> failed = new HashSet<>();
@@ -121,7 +125,7 @@ final class ImportCodec implements ConfigCodec<Map<String, String>> {
         private final Set<String> read = new HashSet<>();
 
         /** The names that were looked up, also those that a source of higher precedence has answered. */
-        private final Set<ConfigurationPropertyName> wanted = new HashSet<>();
+        private final Lookups wanted = new Lookups();
 
         /** The properties that this import has now, and those of other imports. */
         private final Set<ConfigurationPropertyName> present = new HashSet<>();
@@ -131,20 +135,21 @@ final class ImportCodec implements ConfigCodec<Map<String, String>> {
         Trial(Map<String, String> properties) {
             this.properties = properties;
             RecordingSource first = new RecordingSource("lookups", Map.of(), new HashSet<>());
-            RecordingSource candidate = new RecordingSource(location.toString(), properties, new HashSet<>());
-            ConfigurableEnvironment copy = copyWith(first, candidate);
+            candidate = new RecordingSource(location.toString(), properties, new HashSet<>());
+            ConfigurableEnvironment copy = copyWith(first);
             for (PropertyUse use : uses.all()) {
                 first.lookups().clear();
                 candidate.lookups().clear();
-                List<String> found = use.tryWith(copy, secrets::add);
+                List<String> found = use.tryWith(copy, this);
+                wanted.addAll(first.lookups());
                 candidate.lookups().retainAll(properties.keySet());
                 record(use, found, RecordingSource.canonical(first.lookups()), candidate.lookups());
             }
             findSecondSpellings();
-            findPartsOfSecrets(copy, candidate);
+            findPartsOfSecrets(copy);
         }
 
-        private ConfigurableEnvironment copyWith(RecordingSource first, RecordingSource candidate) {
+        private ConfigurableEnvironment copyWith(RecordingSource first) {
             MutablePropertySources sources = new MutablePropertySources();
             for (PropertySource<?> source : environment.getPropertySources()) {
                 if (source instanceof RecordingSource imported) {
@@ -166,7 +171,7 @@ final class ImportCodec implements ConfigCodec<Map<String, String>> {
         /** Counts problems only if this import causes them, or if another revision of it might rescue the start. */
         private void record(
                 PropertyUse use, List<String> found, Set<ConfigurationPropertyName> names, Set<String> used) {
-            wanted.addAll(names);
+
             read.addAll(used);
             if (secrets.remove(ConfigurationPropertyName.EMPTY)) {
                 secrets.addAll(names);
@@ -185,12 +190,14 @@ final class ImportCodec implements ConfigCodec<Map<String, String>> {
         private void findSecondSpellings() {
             Set<ConfigurationPropertyName> used = RecordingSource.canonical(read);
             properties.keySet().stream()
-                    .filter(property -> !read.contains(property) && used.contains(RecordingSource.canonical(property)))
+                    .filter(property -> !read.contains(property)
+                            && wanted.find(property)
+                            && used.contains(RecordingSource.canonical(property)))
                     .forEach(property -> problems.add(property + ": occurs twice, in two spellings; remove one"));
         }
 
         /** A secret may be a placeholder for another key. */
-        private void findPartsOfSecrets(ConfigurableEnvironment copy, RecordingSource candidate) {
+        private void findPartsOfSecrets(ConfigurableEnvironment copy) {
             candidate.lookups().clear();
             for (ConfigurationPropertyName secret : secrets) {
                 try {
@@ -200,6 +207,16 @@ final class ImportCodec implements ConfigCodec<Map<String, String>> {
                 }
             }
             secrets.addAll(RecordingSource.canonical(candidate.lookups()));
+        }
+
+        @Override
+        public void onSecret(ConfigurationPropertyName name) {
+            secrets.add(name);
+        }
+
+        @Override
+        public boolean hasReadCandidate() {
+            return !Collections.disjoint(properties.keySet(), candidate.lookups());
         }
 
         boolean isSecret(ConfigurationPropertyName name) {

@@ -15,9 +15,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.config.ConfigDataResource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.PropertySource;
@@ -30,6 +33,9 @@ final class ImportLocation extends ConfigDataResource {
 
     private static final String PREFIX = "prefix";
     private static final String LAST_GOOD_FILE = "last-good-file";
+
+    /** A slash outside of brackets. Inside, it belongs to the key of a map. */
+    private static final Pattern SEPARATOR = Pattern.compile("/(?![^\\[\\]]*+])");
 
     private final ConfigDataLocation location;
     private final String name;
@@ -83,7 +89,9 @@ final class ImportLocation extends ConfigDataResource {
     /** Returns the name of the property that a key sets. */
     String propertyOf(String key) {
         String prefix = options.getOrDefault(PREFIX, "");
-        return prefix + (prefix.isEmpty() || prefix.endsWith(".") ? "" : ".") + key.replace('/', '.');
+        return prefix
+                + (prefix.isEmpty() || prefix.endsWith(".") ? "" : ".")
+                + SEPARATOR.matcher(key).replaceAll(".");
     }
 
     /**
@@ -91,13 +99,20 @@ final class ImportLocation extends ConfigDataResource {
      *
      * @throws InvalidConfigException if the document is malformed
      */
-    static Map<String, String> values(ConfigEntries entries) {
+    Map<String, String> values(ConfigEntries entries) {
         Map<String, String> values = new LinkedHashMap<>();
         entries.text(ConfigEntries.DOCUMENT).ifPresent(document -> addDocument(document, values));
+        Set<ConfigurationPropertyName> single =
+                entries.keys().stream().map(this::nameOf).collect(Collectors.toSet());
+        values.keySet().removeIf(key -> single.contains(nameOf(key)));
         entries.keys().stream()
                 .filter(key -> !key.equals(ConfigEntries.DOCUMENT))
                 .forEach(key -> values.put(key, entries.text(key).orElseThrow()));
         return values;
+    }
+
+    ConfigurationPropertyName nameOf(String key) {
+        return RecordingSource.canonical(propertyOf(key));
     }
 
     private static void addDocument(String document, Map<String, String> values) {

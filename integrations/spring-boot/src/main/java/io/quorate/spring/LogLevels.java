@@ -4,13 +4,11 @@ import static java.util.Objects.requireNonNullElse;
 
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggerGroup;
 import org.springframework.boot.logging.LoggerGroups;
@@ -22,7 +20,7 @@ import org.springframework.core.env.Environment;
 record LogLevels() implements PropertyUse {
 
     @Override
-    public List<String> tryWith(ConfigurableEnvironment environment, Consumer<ConfigurationPropertyName> onSecret) {
+    public List<String> tryWith(ConfigurableEnvironment environment, Observer observer) {
         try {
             read(environment);
             return List.of();

@@ -12,10 +12,7 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.core.convert.TypeDescriptor;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.expression.EvaluationException;
-import org.springframework.expression.ParserContext;
-import org.springframework.expression.spel.standard.SpelExpressionParser;
 import org.springframework.expression.spel.support.SimpleEvaluationContext;
-import org.springframework.util.StringUtils;
 
 /**
  * A text with placeholders in an annotation, such as {@code @Value}.
@@ -37,9 +34,9 @@ record PlaceholderUse(
     private static final Pattern NAME = Pattern.compile("\\$\\{([^:${}]+)");
 
     @Override
-    public List<String> tryWith(ConfigurableEnvironment environment, Consumer<ConfigurationPropertyName> onSecret) {
+    public List<String> tryWith(ConfigurableEnvironment environment, Observer observer) {
         if (type.getResolvableType().toString().contains(Secret.class.getName())) {
-            onSecret.accept(ConfigurationPropertyName.EMPTY);
+            observer.onSecret(ConfigurationPropertyName.EMPTY);
         }
         String resolved;
         try {
@@ -47,10 +44,13 @@ record PlaceholderUse(
         } catch (IllegalArgumentException e) {
             return problem("missing, or refers to a missing property");
         }
-        if (StringUtils.countOccurrencesOf(resolved, EXPRESSION) > StringUtils.countOccurrencesOf(text, EXPRESSION)) {
-            return problem("the value contains " + EXPRESSION + ", which Spring would run as code");
+        if (resolved.contains(EXPRESSION) && !observer.hasReadCandidate()) {
+            return List.of();
         }
         try {
+            if (resolved.contains(EXPRESSION) && ExpressionCode.wasAdded(text, resolved)) {
+                return problem("the value is no literal, and Spring would run it as code");
+            }
             convert(resolved);
             return List.of();
         } catch (ConversionNotSupportedException | EvaluationException e) {
@@ -66,8 +66,7 @@ record PlaceholderUse(
     private void convert(String resolved) {
         Object value = resolved;
         if (resolved.contains(EXPRESSION)) {
-            value = new SpelExpressionParser()
-                    .parseExpression(resolved, ParserContext.TEMPLATE_EXPRESSION)
+            value = ExpressionCode.parse(resolved)
                     .getValue(SimpleEvaluationContext.forReadOnlyDataBinding()
                             .withInstanceMethods()
                             .build());

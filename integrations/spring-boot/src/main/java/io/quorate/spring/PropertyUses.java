@@ -10,11 +10,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.BeanUtils;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -45,7 +48,8 @@ final class PropertyUses {
     private final ConfigurableListableBeanFactory beans;
     private final List<Validator> constraints;
     private final ApplicationConversionService conversion = new ApplicationConversionService();
-    private final List<PropertyUse> uses = new ArrayList<>(List.of(new LogLevels()));
+    private final List<PropertyUse> uses = new CopyOnWriteArrayList<>(List.of(new LogLevels()));
+    private final Map<String, Class<?>> declaredTypes = new LinkedHashMap<>();
 
     /** The prefixes of all beans with properties, each with whether such a bean existed before the imports. */
     private final Map<ConfigurationPropertyName, Boolean> prefixes = new HashMap<>();
@@ -65,9 +69,21 @@ final class PropertyUses {
             if (type != null
                     && !isProxy
                     && beans.getMergedBeanDefinition(name) instanceof RootBeanDefinition definition) {
+                declaredTypes.put(name, ClassUtils.getUserClass(type));
                 add(name, ClassUtils.getUserClass(type), definition);
             }
         }
+    }
+
+    /** Adds the classes of the beans that exist by now, where a factory method declares only an interface. */
+    void addActualTypes() {
+        declaredTypes.forEach((name, declared) -> {
+            Class<?> actual = beans.containsSingleton(name) ? AutoProxyUtils.determineTargetClass(beans, name) : null;
+            if (actual != null && ClassUtils.getUserClass(actual) != declared && !isOfSpring(actual)) {
+                addMembers(ClassUtils.getUserClass(actual), false, false);
+            }
+        });
+        declaredTypes.clear();
     }
 
     List<PropertyUse> all() {

@@ -11,18 +11,23 @@ import io.quorate.config.ConfigUpdate;
 import io.quorate.config.Secret;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.spi.Backend;
+import io.quorate.spring.breaker.QuorateBreakerAutoConfiguration;
 import jakarta.validation.constraints.Max;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.actuate.endpoint.Show;
+import org.springframework.boot.actuate.env.EnvironmentEndpoint;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.context.PropertyPlaceholderAutoConfiguration;
@@ -93,6 +98,7 @@ final class ConfigImportTest {
     @Configuration(proxyBeanMethods = false)
     @ImportAutoConfiguration({
         QuorateAutoConfiguration.class,
+        QuorateBreakerAutoConfiguration.class,
         PropertyPlaceholderAutoConfiguration.class,
         RefreshAutoConfiguration.class,
         ConfigurationPropertiesRebinderAutoConfiguration.class
@@ -102,6 +108,30 @@ final class ConfigImportTest {
     static class Shop {
         @Value("${greeting:hello}")
         String greeting = "";
+
+        @Value("#{${waitSeconds:2} * 1000}")
+        int waitMillis;
+
+        @Value("#{'${colours:red}'.split(',')}")
+        List<String> colours = List.of();
+
+        @Bean
+        Executor workers(@Value("${workers:1}") int count) {
+            return Executors.newFixedThreadPool(count);
+        }
+
+        @Bean
+        Runnable cleaner() {
+            return new Runnable() {
+                @Value("${cleaner.days:1}")
+                int days;
+
+                @Override
+                public void run() {
+                    assertThat(days).isPositive();
+                }
+            };
+        }
 
         @Scheduled(cron = "${report.cron:-}")
         void report() {}
@@ -139,11 +169,11 @@ final class ConfigImportTest {
 
     @Test
     void beansSeeTheValuesAndFollowChanges() throws InterruptedException {
-        prices.publish(set("greeting", "moin").set("shipping/maxDays", "4").set("bank.fees.wire", "2"));
+        prices.publish(set("greeting", "moin").set("shipping/maxDays", "4").set("bank.fees[by/wire]", "2"));
         ApplicationContext shop = start("quorate:prices");
         assertThat(shop.getBean(Shop.class).greeting).isEqualTo("moin");
         assertThat(shop.getBean(Shipping.class).getMaxDays()).isEqualTo(4);
-        assertThat(shop.getBean(Bank.class).fees()).containsEntry("wire", 2);
+        assertThat(shop.getBean(Bank.class).fees()).containsEntry("by/wire", 2);
 
         // A refresh by hand loads all imports again.
         assertThat(shop.getBean(ContextRefresher.class).refresh()).isEmpty();
@@ -173,8 +203,19 @@ final class ConfigImportTest {
         assertRefused(set("bank.fees.wire", "x"), "bank.fees.wire: the value is no valid Integer");
         assertRefused(set("report.cron", "daily"), "report.cron: the value is not valid (Shop.report)");
         assertRefused(set("logging.level.shop", "loud"), "logging.level.shop: the value is not one of");
-        assertRefused(set("greeting", "#{T(System).exit(1)}"), "would run as code");
+        assertRefused(set("greeting", "#{T(System).exit(1)}"), "would run it as code");
         assertRefused(set("greeting", "${greeting}"), "refers to a missing property");
+        assertRefused(set("waitSeconds", "T(System).exit(1)"), "would run it as code");
+        assertRefused(set("waitSeconds", "two"), "would run it as code");
+        assertRefused(set("colours", "'+T(System).exit(1)+'"), "would run it as code");
+        assertThat(prices.check(set("waitSeconds", "-3").set("colours", "a,b")).reasons())
+                .isEmpty();
+        assertRefused(set("wait-seconds", "3"), "unknown key");
+        assertRefused(set("cleaner.days", "x"), "no valid int");
+        assertRefused(set("quorate.breakers.defaults.failure-ratio", "9"), "at most 1");
+        assertThat(prices.check(set("quorate.breakers.instances.bank.failure-ratio", "0.9"))
+                        .reasons())
+                .isEmpty();
         assertRefused(set("gifts.enabled", "true"), "before Quorate connects");
         assertRefused(set("quorate.postgres.schema", "x"), "before Quorate connects");
         assertRefused(ConfigUpdate.document("discount: [").checkWithin(LIMIT), "not valid YAML");
@@ -182,7 +223,7 @@ final class ConfigImportTest {
 
     @Test
     void keyIsKnownIfItIsOverriddenOrLookedUp() throws InterruptedException {
-        ApplicationContext shop = start("quorate:prices", "--greeting=hi");
+        ApplicationContext shop = start("quorate:prices", "--greeting=#{T(Math).abs(1)}");
         assertThat(shop.getEnvironment().getProperty("banner")).isNull();
 
         ConfigCheck check = prices.check(set("greeting", "moin")
@@ -205,10 +246,46 @@ final class ConfigImportTest {
     }
 
     @Test
+    void startAfterAFailedOneUsesTheRevisionThatHasWorked() throws InterruptedException {
+        start("quorate:prices");
+        prices.publish(set("workers", "0").set("discount", "6"));
+        assertThatThrownBy(() -> start("quorate:prices")).hasRootCauseInstanceOf(IllegalArgumentException.class);
+
+        ApplicationContext shop = start("quorate:prices");
+
+        await().atMost(LIMIT).until(() -> shop.getBean(Prices.class).discount() == 6);
+        assertThatThrownBy(() -> start("quorate:prices"))
+                .as("the next start tries again")
+                .hasMessageContaining("workers");
+    }
+
+    @Test
+    void defaultsCountOnlyIfTheApplicationHasRunBefore() throws InterruptedException {
+        start("quorate:post", "--discount=1");
+        operator.configPublisher("post")
+                .publish(set("shipping.max-days", "many").force());
+
+        assertThat(start("quorate:post", "--discount=1").getBean(Shipping.class).getMaxDays())
+                .isEqualTo(3);
+        assertThatThrownBy(() -> start("quorate:post", "--discount=1", "--spring.application.name=new"))
+                .hasMessageContaining("no valid revision");
+        start("optional:quorate:post", "--discount=1", "--spring.application.name=new");
+    }
+
+    @Test
+    void listingOfAllPropertiesMakesNoKeyKnown() throws InterruptedException {
+        prices.publish(set("discuont", "1"));
+        new EnvironmentEndpoint(start("quorate:prices").getEnvironment(), List.of(), Show.ALWAYS).environment(null);
+
+        assertRefused(set("discuont", "2"), "unknown key");
+    }
+
+    @Test
     void laterImportTakesPrecedenceAndEachFallsBackOnItsOwn() throws InterruptedException {
         prices.publish(set("shipping.max-days", "4"));
         prices.publish(set("discount", "five"));
-        operator.configPublisher("post").publish(ConfigUpdate.document("max-days: 6"));
+        operator.configPublisher("post")
+                .publish(ConfigUpdate.document("maxDays: 7").set("max-days", "6"));
         operator.configPublisher("post").publish(ConfigUpdate.document("max-days: many"));
 
         ApplicationContext shop = start("quorate:prices,quorate:post?prefix=shipping");
