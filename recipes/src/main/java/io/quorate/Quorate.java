@@ -60,9 +60,10 @@ import java.util.concurrent.Executor;
  * <p>A client has one session at a time, and its leases end with that session. After the session has expired, the next
  * operation opens a new one. The old leases do not come back. Safe for use by many threads; an application needs one.
  *
- * <p>The name of a lock or any other recipe is one or more key segments, such as {@code orders/42}. All clients that
- * use the same name on the same backend and namespace share the recipe. Each method that takes a name throws
- * {@link InvalidKeyException} if it breaks the grammar of keys.
+ * <p>The name of a recipe is one or more key segments, such as {@code orders/42}. All clients that use the same name on
+ * the same backend and namespace share the recipe. Each method that takes a name throws {@link InvalidKeyException} if
+ * it breaks the grammar of keys. Locks, read-write locks and semaphores are the exception: their name is any text that
+ * is not empty.
  *
  * <p>Each recipe has one method here, with default settings. For other settings, use the builder of its interface, as
  * in {@code DistributedLock.builder("orders").suspensionPolicy(policy).build(quorate)}.

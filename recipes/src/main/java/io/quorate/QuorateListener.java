@@ -1,5 +1,7 @@
 package io.quorate;
 
+import io.quorate.internal.Printable;
+
 /**
  * Receives the events of a client, for metrics and logs.
  *
@@ -32,7 +34,9 @@ public interface QuorateListener {
         static String familyOf(String name) {
             int start = name.startsWith("/") ? 1 : 0;
             int end = name.indexOf('/', start);
-            return end < 0 ? name.substring(start) : name.substring(start, end);
+            // The name of a lock can be any text.
+            return Printable.printable(
+                    end < 0 ? name.substring(start) : name.substring(start, end), Key.MAX_SEGMENT_BYTES);
         }
     }
 

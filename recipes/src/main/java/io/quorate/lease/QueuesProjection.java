@@ -70,7 +70,7 @@ final class QueuesProjection implements Projection<SortedMap<String, QueueView>>
             if (change instanceof WatchBatch.Change.Put put) {
                 known.put(setting.get(), put.entry());
             }
-            return setting.map(name -> RecipeKeys.of(queues, name));
+            return Optional.of(RecipeKeys.moved(change.key(), settings, queues));
         }
         return change.key()
                 .parent()

@@ -80,7 +80,7 @@ public interface DistributedLock extends Acquirable<LockLease>, Contended {
         /**
          * Returns the lock. Sends no request.
          *
-         * @throws io.quorate.InvalidKeyException if the name breaks the grammar of keys
+         * @throws io.quorate.InvalidKeyException if the name is empty
          * @throws io.quorate.SessionClosedException if the client is closed
          */
         public DistributedLock build(RecipeHost host) {
@@ -109,7 +109,7 @@ public interface DistributedLock extends Acquirable<LockLease>, Contended {
         /**
          * Returns the locks. Sends no request.
          *
-         * @throws io.quorate.InvalidKeyException if a name breaks the grammar of keys
+         * @throws io.quorate.InvalidKeyException if a name is empty
          * @throws IllegalArgumentException if there is no name, or the same twice
          * @throws io.quorate.SessionClosedException if the client is closed
          */

@@ -114,7 +114,7 @@ public interface DistributedReadWriteLock extends Contended {
         /**
          * Returns the lock. Sends no request.
          *
-         * @throws io.quorate.InvalidKeyException if the name breaks the grammar of keys
+         * @throws io.quorate.InvalidKeyException if the name is empty
          * @throws io.quorate.SessionClosedException if the client is closed
          */
         public DistributedReadWriteLock build(RecipeHost host) {

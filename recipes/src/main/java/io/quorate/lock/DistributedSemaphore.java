@@ -149,7 +149,7 @@ public interface DistributedSemaphore extends Acquirable<LockLease>, Contended {
         /**
          * Returns the semaphore. Sends no request.
          *
-         * @throws io.quorate.InvalidKeyException if the name breaks the grammar of keys
+         * @throws io.quorate.InvalidKeyException if the name is empty
          * @throws io.quorate.SessionClosedException if the client is closed
          */
         public DistributedSemaphore build(RecipeHost host) {

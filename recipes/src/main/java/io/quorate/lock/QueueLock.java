@@ -8,6 +8,7 @@ import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.lease.LockLease;
 import io.quorate.lease.WaitQueue;
 import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.RecipeKeys;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -22,7 +23,7 @@ final class QueueLock extends WaitQueue implements DistributedLock {
 
     QueueLock(RecipeContext context, String name, SuspensionPolicy policy) {
         super(
-                WaitQueue.builder(name, context.key(ROOT, name))
+                WaitQueue.builder(name, RecipeKeys.ofAnyName(context, ROOT, name))
                         .description("lock '" + name + "'")
                         .suspensionPolicy(policy),
                 context);
@@ -32,7 +33,7 @@ final class QueueLock extends WaitQueue implements DistributedLock {
     /** Returns several locks as one, whose tickets one commit takes. */
     static Acquirable<LockLease> all(RecipeContext context, Collection<String> names, SuspensionPolicy policy) {
         SortedMap<String, Key> queues = new TreeMap<>();
-        names.forEach(name -> queues.put(name, context.key(ROOT, name)));
+        names.forEach(name -> queues.put(name, RecipeKeys.ofAnyName(context, ROOT, name)));
         if (queues.isEmpty() || new HashSet<>(queues.values()).size() != names.size()) {
             throw new IllegalArgumentException(
                     printable("a multi-lock has different names, at least one, not " + names));

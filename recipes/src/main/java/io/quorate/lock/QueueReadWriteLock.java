@@ -5,6 +5,7 @@ import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.lease.LockLease;
 import io.quorate.lease.WaitQueue;
 import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.RecipeKeys;
 
 /** A lock for reading and writing, whose readers and writers are tickets of one queue. */
 final class QueueReadWriteLock extends WaitQueue implements DistributedReadWriteLock {
@@ -14,7 +15,7 @@ final class QueueReadWriteLock extends WaitQueue implements DistributedReadWrite
 
     QueueReadWriteLock(RecipeContext context, String name, SuspensionPolicy policy) {
         super(
-                WaitQueue.builder(name, context.key(ROOT, name))
+                WaitQueue.builder(name, RecipeKeys.ofAnyName(context, ROOT, name))
                         .description(describe(name))
                         .rule(new ReadWriteRule())
                         .label(ReadWriteRule.WRITE)

@@ -29,16 +29,20 @@ final class QueueSemaphore extends WaitQueue implements DistributedSemaphore {
 
     QueueSemaphore(RecipeContext context, String name, int initialPermits, SuspensionPolicy policy) {
         super(
-                WaitQueue.builder(name, context.key(ROOT, name))
+                WaitQueue.builder(name, RecipeKeys.ofAnyName(context, ROOT, name))
                         .description(describe(name))
                         .rule(new SemaphoreRule(describe(name)))
                         .label(SemaphoreRule.label(1))
-                        .setting(RecipeKeys.of(PERMITS_ROOT, name), SemaphoreRule.setting(initialPermits))
+                        .setting(permitsKey(context, name), SemaphoreRule.setting(initialPermits))
                         .suspensionPolicy(policy),
                 context);
         this.context = context;
-        this.permitsKey = RecipeKeys.of(PERMITS_ROOT, name);
+        this.permitsKey = permitsKey(context, name);
         this.initialPermits = initialPermits;
+    }
+
+    private static Key permitsKey(RecipeContext context, String name) {
+        return RecipeKeys.moved(RecipeKeys.ofAnyName(context, ROOT, name), ROOT, PERMITS_ROOT);
     }
 
     private static String describe(String name) {

@@ -47,13 +47,38 @@ public final class RecipeKeys {
         return recipe.resolve(path.toString());
     }
 
+    /**
+     * Returns the key of a queue whose name may be any text, such as a business key. A name that
+     * {@link RecipeContext#key(Key, String)} accepts has that key. Any other one is escaped into one segment that ends
+     * with {@code ~2}.
+     *
+     * @param recipe the key above all names of a recipe
+     * @throws InvalidKeyException if the name is empty
+     */
+    public static Key ofAnyName(RecipeContext context, Key recipe, String name) {
+        try {
+            return context.key(recipe, name);
+        } catch (InvalidKeyException e) {
+            if (name.isEmpty()) {
+                throw e;
+            }
+            return recipe.child(EscapedNames.segmentOf(name));
+        }
+    }
+
+    /** Returns the key that a name has below {@code to}, given its key below {@code from}. */
+    public static Key moved(Key key, Key from, Key to) {
+        return to.resolve(key.toString().substring(from.toString().length()));
+    }
+
     /** Returns whether a key below that of a recipe is no name itself, but has names below it. */
     public static boolean isAboveNames(Key key) {
         return key.name().endsWith("~");
     }
 
     /**
-     * Returns the name that has a key; empty if no name has it, because another program created the entry.
+     * Returns the name that has a key; empty if no name has it, because another program created the entry. For a long
+     * name of {@link #ofAnyName}, returns an abbreviation that has the same key.
      *
      * @param recipe the key above all names of a recipe
      * @param key a key below it
@@ -61,6 +86,10 @@ public final class RecipeKeys {
     public static Optional<String> nameOf(Key recipe, Key key) {
         List<String> path =
                 key.segments().subList(recipe.segments().size(), key.segments().size());
+        Optional<String> escaped = path.size() == 1 ? EscapedNames.nameOf(key.name()) : Optional.empty();
+        if (escaped.isPresent()) {
+            return escaped;
+        }
         String name = path.stream().map(RecipeKeys::decoded).collect(Collectors.joining("/"));
         try {
             return Optional.of(name).filter(found -> of(recipe, found).equals(key));

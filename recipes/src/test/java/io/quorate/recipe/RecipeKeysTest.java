@@ -59,4 +59,14 @@ final class RecipeKeysTest {
             }
         }
     }
+
+    /** Two releases must agree on the key of a lock. */
+    @Test
+    void escapedNamesKeepTheirStoredForm() {
+        assertThat(EscapedNames.segmentOf("ä//~")).isEqualTo("ä%002f%002f%007e~2");
+        assertThat(EscapedNames.segmentOf("x".repeat(300)))
+                .isEqualTo("x".repeat(32)
+                        + "...%002f%002fb5a5fde6802135f5b3b8621f51154c8acfe89ddbdc3b9cf5160d627e7cf4f885~2");
+        assertThat(TicketName.isReserved(EscapedNames.segmentOf(TICKET))).isFalse();
+    }
 }

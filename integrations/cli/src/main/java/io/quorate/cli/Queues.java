@@ -1,6 +1,7 @@
 package io.quorate.cli;
 
 import io.quorate.Admin.Kind;
+import io.quorate.InvalidKeyException;
 import io.quorate.Quorate;
 import io.quorate.Watcher;
 import io.quorate.lease.Contender;
@@ -50,7 +51,11 @@ final class Queues {
         views.put(Kind.LOCK, quorate.lock(name).view());
         views.put(Kind.READ_WRITE_LOCK, quorate.readWriteLock(name).view());
         views.put(Kind.SEMAPHORE, quorate.semaphore(name).view());
-        views.put(Kind.LEADERSHIP, quorate.leaderLatch(name).view());
+        try {
+            views.put(Kind.LEADERSHIP, quorate.leaderLatch(name).view());
+        } catch (InvalidKeyException e) {
+            // Only locks and semaphores can have such a name.
+        }
         Optional.ofNullable(read(quorate.admin().watchQueues(Kind.JOB)).get(name))
                 .ifPresent(turns -> views.put(Kind.JOB, turns));
         return views.entrySet().stream()

@@ -130,6 +130,20 @@ final class QuorateCommandTest {
     }
 
     @Test
+    void anyTextNamesALock() throws Exception {
+        for (String name : List.of("a//b/", "-a//", "@pom.xml", "x".repeat(300))) {
+            try (LockLease lease = client.lock(name).acquire();
+                    LockLease permit = client.semaphore(name).acquire()) {
+                assertThat(runHere("lock", "--wait", "0", "--", name, "true")).isEqualTo(QuorateCommand.NOT_ACQUIRED);
+                assertThat(runHere("who", "--", name)).isZero();
+                assertThat(runHere("who")).isZero();
+                assertThat(out)
+                        .contains(name.substring(0, 4), Long.toString(lease.token()), Long.toString(permit.token()));
+            }
+        }
+    }
+
+    @Test
     void commandRunsUnderTheLock() throws Exception {
         try (LockLease lease = client.lock("backup").acquire()) {
             assertThat(runHere("lock", "backup", "--wait", "2s", "--", "false")).isEqualTo(QuorateCommand.NOT_ACQUIRED);

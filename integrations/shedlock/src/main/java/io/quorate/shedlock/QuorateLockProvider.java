@@ -9,9 +9,12 @@ import io.quorate.lease.Contender;
 import io.quorate.lease.Lease;
 import io.quorate.lease.LockLease;
 import io.quorate.lock.DistributedLock;
+import io.quorate.recipe.RecipeKeys;
 import io.quorate.spi.Ticker;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -48,8 +51,6 @@ public final class QuorateLockProvider implements ExtensibleLockProvider {
      *
      * @return the lock, or empty if the task must not run
      * @throws QuorateException if the backend did not answer within the operation timeout of the client
-     * @throws InvalidKeyException if the name of the lock breaks the grammar of keys, for example because it ends with
-     *     a slash
      * @throws LockException if the thread is interrupted; the task must not run
      */
     @Override
@@ -103,8 +104,8 @@ public final class QuorateLockProvider implements ExtensibleLockProvider {
         if (ticket.isEmpty()) {
             return Optional.empty();
         }
-        Reservation reservation =
-                new Reservation(quorate, lock.name(), lease, ticket.get().since(), ticker, start);
+        Reservation reservation = new Reservation(
+                quorate, reservationName(lock.name()), lease, ticket.get().since(), ticker, start);
         if (!reservation.begin(configuration.getLockAtLeastFor())) {
             return Optional.empty();
         }
@@ -112,6 +113,18 @@ public final class QuorateLockProvider implements ExtensibleLockProvider {
         leases.put(name, lease);
         return Optional.of(
                 new TaskLock(configuration, quorate, lease, reservation, ticker, () -> leases.remove(name, lease)));
+    }
+
+    /** A lock can have any name, but an atomic value cannot. */
+    private String reservationName(String lockName) {
+        try {
+            var unused = quorate.context().key(DistributedLock.ROOT, lockName);
+            return lockName;
+        } catch (InvalidKeyException e) {
+            String escaped = RecipeKeys.ofAnyName(quorate.context(), DistributedLock.ROOT, lockName)
+                    .name();
+            return "shedlock-" + UUID.nameUUIDFromBytes(escaped.getBytes(StandardCharsets.UTF_8));
+        }
     }
 
     static LockException interrupted(InterruptedException e) {

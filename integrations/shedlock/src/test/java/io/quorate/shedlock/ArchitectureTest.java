@@ -12,6 +12,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
                 "io.quorate",
                 "io.quorate.lease",
                 "io.quorate.lock",
+                "io.quorate.recipe",
                 "io.quorate.shedlock",
                 "io.quorate.spi",
                 "io.quorate.value",

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.Commit;
 import io.quorate.CommitFailedException;
-import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.embedded.testing.Faults;
@@ -14,6 +13,7 @@ import io.quorate.embedded.testing.QuorateTest;
 import io.quorate.lease.Lease;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
@@ -116,11 +116,14 @@ final class QuorateLockProviderTest {
     }
 
     @Test
-    void nameThatBreaksTheGrammarIsRefused(Quorate ana) {
+    void anyNameHasItsOwnLockAndReservation(Quorate ana) {
         QuorateLockProvider provider = new QuorateLockProvider(ana);
 
-        assertThatThrownBy(() -> provider.lock(new LockConfiguration(Instant.now(), "a//b", HOUR, HOUR)))
-                .isInstanceOf(InvalidKeyException.class);
+        for (String name : List.of("a//b", "a//b/", "x".repeat(300), "x".repeat(301))) {
+            LockConfiguration configuration = new LockConfiguration(Instant.now(), name, HOUR, HOUR);
+            provider.lock(configuration).orElseThrow().unlock();
+            assertThat(provider.lock(configuration)).isEmpty();
+        }
     }
 
     /** Waits until the client acquires the lock, which may take a moment after the release by another one. */

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.BackendUnavailableException;
-import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.TooLargeException;
@@ -126,12 +125,13 @@ final class ModelLockFailuresTest {
     }
 
     @Test
-    void nameThatIsTooLongBelowTheNamespaceIsRefused() {
+    void nameThatIsTooLongBelowTheNamespaceIsAbbreviated() {
         Quorate a = open("a", this::callbacks, Key.of("n".repeat(200) + "/" + "n".repeat(200)));
         String name = "x".repeat(250) + "/" + "x".repeat(250) + "/" + "x".repeat(40);
 
         assertThat(fixture.await(a.lock(name).acquireAsync()).isHeld()).isTrue();
-        assertThatThrownBy(() -> a.lock(name + "x".repeat(50))).isInstanceOf(InvalidKeyException.class);
+        assertThat(fixture.await(a.lock(name + "x".repeat(50)).acquireAsync()).isHeld())
+                .isTrue();
     }
 
     @Test

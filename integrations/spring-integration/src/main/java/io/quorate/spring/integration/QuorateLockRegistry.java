@@ -54,8 +54,8 @@ public final class QuorateLockRegistry implements LockRegistry<Lock> {
     }
 
     /**
-     * Creates a registry with other names. Use it if your keys are no valid names, or if other code takes the same
-     * locks through {@link Quorate#lock}.
+     * Creates a registry with other names. Use it if the text of your keys differs between instances, or if other code
+     * takes the same locks through {@link Quorate#lock}.
      *
      * @param names returns the name of the lock for a key, the same in all instances. Keys with the same name share a
      *     lock
@@ -68,8 +68,7 @@ public final class QuorateLockRegistry implements LockRegistry<Lock> {
     /**
      * Returns the lock for a key. Does not ask the backend.
      *
-     * @throws InvalidKeyException if the name of the lock breaks the grammar of keys, for example because it ends with
-     *     a slash
+     * @throws InvalidKeyException if the name of the lock is empty
      */
     @Override
     public Lock obtain(Object lockKey) {

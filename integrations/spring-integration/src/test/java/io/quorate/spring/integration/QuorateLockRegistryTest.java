@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.InvalidKeyException;
 import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
 import io.quorate.embedded.testing.Faults;
 import io.quorate.embedded.testing.QuorateTest;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -175,9 +175,17 @@ final class QuorateLockRegistryTest {
     }
 
     @Test
+    void anyTextIsAKey(Quorate client) throws InterruptedException {
+        for (String key : List.of("/in//orders.csv", "", "x".repeat(300))) {
+            registry.obtain(key).lock();
+            assertThat(client.lock("spring-integration/" + key).tryAcquire()).isEmpty();
+            registry.obtain(key).unlock();
+        }
+    }
+
+    @Test
     void keysMayHaveOtherNames(Quorate client) throws InterruptedException {
         QuorateLockRegistry files = new QuorateLockRegistry(client, file -> "files/" + file.hashCode());
-        assertThatThrownBy(() -> registry.obtain("/in//orders.csv")).isInstanceOf(InvalidKeyException.class);
 
         files.obtain("/in//orders.csv").lock();
 

@@ -3,6 +3,7 @@ package io.quorate.lock.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.Admin;
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.CommitFailedException;
@@ -20,10 +21,10 @@ import io.quorate.spi.Session;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -59,17 +60,48 @@ public abstract class LockContract extends LockFaultContract {
 
         assertThat(await(a.lock(longest).acquireAsync()).isHeld()).isTrue();
         assertThat(segments).isLessThan(Key.MAX_DEPTH - 1);
-        for (Function<String, ?> recipe : List.<Function<String, ?>>of(
-                a::lock, a::readWriteLock, a::semaphore, a::leaderLatch, name -> a.multiLock(List.of(name)))) {
-            assertThatThrownBy(() -> recipe.apply(longest + "/x"))
-                    .isInstanceOf(InvalidKeyException.class)
-                    .hasMessageContaining("ticket");
+        assertThat(await(a.lock(longest + "/x").acquireAsync()).isHeld()).isTrue();
+        assertThatThrownBy(() -> a.leaderLatch(longest + "/x"))
+                .isInstanceOf(InvalidKeyException.class)
+                .hasMessageContaining("ticket");
+    }
+
+    @Test
+    void anyTextNamesALockOfItsOwn() {
+        Quorate a = open("a");
+        Quorate b = open("b");
+        List<String> names = List.of(
+                "a",
+                "a/",
+                "a//b",
+                "//a",
+                "/",
+                "..",
+                "a%002f~2",
+                "a\n\0",
+                "😀",
+                "x".repeat(300),
+                "x".repeat(300) + "\ud800",
+                "x".repeat(300) + "\ud801",
+                "/".repeat(5_000));
+
+        for (String name : names) {
+            assertThat(await(a.lock(name).tryAcquireAsync())).as(name).isPresent();
+            assertThat(await(b.lock(name).tryAcquireAsync())).as(name).isEmpty();
         }
+
+        Set<String> shown = await(b.admin().catalog()).names(Admin.Kind.LOCK);
+        assertThat(shown).hasSameSizeAs(names).contains("a//b", "😀");
+        shown.forEach(name ->
+                assertThat(await(b.lock(name).tryAcquireAsync())).as(name).isEmpty());
+        assertThat(await(b.multiLock(List.of("b//", "a//b")).tryAcquireAsync())).isEmpty();
+        assertThat(await(a.readWriteLock("a//b").writeLock().tryAcquireAsync())).isPresent();
+        assertThat(await(a.semaphore("a//b").tryAcquireAsync())).isPresent();
     }
 
     private static boolean isRefused(Quorate client, String name) {
         try {
-            client.lock(name);
+            client.leaderLatch(name).close();
             return false;
         } catch (InvalidKeyException e) {
             return true;
@@ -169,10 +201,6 @@ public abstract class LockContract extends LockFaultContract {
         Quorate a = open("a");
 
         assertThatThrownBy(() -> a.lock("")).isInstanceOf(InvalidKeyException.class);
-        assertThatThrownBy(() -> a.lock("a//b"))
-                .isInstanceOf(InvalidKeyException.class)
-                .hasMessageContaining("empty");
-        assertThatThrownBy(() -> a.lock("../b")).isInstanceOf(InvalidKeyException.class);
     }
 
     @Test

@@ -340,7 +340,7 @@ public abstract class MultiLockContract extends RecipeContract {
         assertThatThrownBy(() -> a.multiLock(List.of())).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> a.multiLock(List.of("x", "x"))).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> a.multiLock(List.of("x", "/x"))).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> a.multiLock(List.of("x", "a//b"))).isInstanceOf(InvalidKeyException.class);
+        assertThatThrownBy(() -> a.multiLock(List.of("x", ""))).isInstanceOf(InvalidKeyException.class);
     }
 
     @Tag("real-time")
