@@ -19,6 +19,10 @@
     <micrometer.version>1.15.12</micrometer.version>
     <!-- Spring 6 has annotations whose own annotations are not on the class path. -->
     <lint>all,-classfile,-processing</lint>
+    <!-- As in applications: the names of locks in the tests refer to parameters. -->
+    <maven.compiler.parameters>true</maven.compiler.parameters>
+    <!-- Spring 7 needs this version. -->
+    <servlet.version>6.1.0</servlet.version>
   </properties>
 
   <dependencyManagement>
@@ -170,6 +174,55 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.apache.curator</groupId>
+      <artifactId>curator-test</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-orm</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.hibernate.orm</groupId>
+      <artifactId>hibernate-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-webmvc</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>jakarta.annotation</groupId>
+      <artifactId>jakarta.annotation-api</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>jakarta.servlet</groupId>
+      <artifactId>jakarta.servlet-api</artifactId>
+      <version>${servlet.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-test-autoconfigure</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <!-- The @WebMvcTest of Spring Boot 4, which moved to another package. -->
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-webmvc-test</artifactId>
+      <version>${spring-boot.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>org.hibernate.validator</groupId>
       <artifactId>hibernate-validator</artifactId>
       <scope>test</scope>
@@ -230,6 +283,7 @@
             <configuration>
               <classpathDependencyExcludes>
                 <classpathDependencyExclude>org.springframework.boot:spring-boot-health</classpathDependencyExclude>
+                <classpathDependencyExclude>org.springframework.boot:spring-boot-webmvc-test</classpathDependencyExclude>
               </classpathDependencyExcludes>
             </configuration>
           </execution>
@@ -250,7 +304,13 @@
                 <classpathDependencyExclude>org.springframework*:*</classpathDependencyExclude>
                 <classpathDependencyExclude>io.micrometer:*</classpathDependencyExclude>
                 <classpathDependencyExclude>jakarta.validation:*</classpathDependencyExclude>
-                <classpathDependencyExclude>org.hibernate.validator:*</classpathDependencyExclude>
+                <classpathDependencyExclude>org.hibernate*:*</classpathDependencyExclude>
+                <classpathDependencyExclude>jakarta.persistence:*</classpathDependencyExclude>
+                <classpathDependencyExclude>org.antlr:*</classpathDependencyExclude>
+                <classpathDependencyExclude>jakarta.annotation:*</classpathDependencyExclude>
+                <classpathDependencyExclude>jakarta.xml.bind:*</classpathDependencyExclude>
+                <classpathDependencyExclude>org.glassfish.jaxb:*</classpathDependencyExclude>
+                <classpathDependencyExclude>org.jboss.logging:*</classpathDependencyExclude>
                 <classpathDependencyExclude>org.apache.tomcat.embed:*</classpathDependencyExclude>
                 <classpathDependencyExclude>com.fasterxml:classmate</classpathDependencyExclude>
                 <classpathDependencyExclude>net.bytebuddy:*</classpathDependencyExclude>
@@ -282,6 +342,31 @@
                   <groupId>org.springframework.cloud</groupId>
                   <artifactId>spring-cloud-context</artifactId>
                   <version>${spring-cloud.version}</version>
+                </additionalClasspathDependency>
+                <additionalClasspathDependency>
+                  <groupId>org.springframework.boot</groupId>
+                  <artifactId>spring-boot-hibernate</artifactId>
+                  <version>${spring-boot.version}</version>
+                  <exclusions>
+                    <!-- The starters below bring these. -->
+                    <exclusion>
+                      <groupId>jakarta.xml.bind</groupId>
+                      <artifactId>*</artifactId>
+                    </exclusion>
+                    <exclusion>
+                      <groupId>net.bytebuddy</groupId>
+                      <artifactId>*</artifactId>
+                    </exclusion>
+                    <exclusion>
+                      <groupId>org.jboss.logging</groupId>
+                      <artifactId>*</artifactId>
+                    </exclusion>
+                  </exclusions>
+                </additionalClasspathDependency>
+                <additionalClasspathDependency>
+                  <groupId>org.springframework.boot</groupId>
+                  <artifactId>spring-boot-webmvc-test</artifactId>
+                  <version>${spring-boot.version}</version>
                 </additionalClasspathDependency>
                 <additionalClasspathDependency>
                   <groupId>org.springframework.boot</groupId>

@@ -7,6 +7,7 @@ import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeHost;
 import io.quorate.spi.Session;
 import io.quorate.spi.Ticker;
+import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
@@ -90,5 +91,9 @@ final class BreakerRegistry {
     private Ticker ticker() {
         Session open = context.openSession();
         return open == null ? context.ticker() : open.ticker();
+    }
+
+    List<CircuitBreaker> all() {
+        return byName.values().stream().<CircuitBreaker>map(Known::breaker).toList();
     }
 }

@@ -13,6 +13,7 @@ import io.quorate.internal.Printable;
 import io.quorate.recipe.Projection;
 import io.quorate.recipe.RecipeHost;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.Callable;
@@ -79,6 +80,11 @@ public interface CircuitBreaker {
      */
     static CircuitBreaker of(RecipeHost host, String name, CircuitBreakerOptions options) {
         return BreakerRegistry.of(host).get(name, options);
+    }
+
+    /** Returns the breakers that a client has created so far, in no particular order. Sends no request. */
+    static List<CircuitBreaker> allOf(RecipeHost host) {
+        return BreakerRegistry.of(host).all();
     }
 
     /**

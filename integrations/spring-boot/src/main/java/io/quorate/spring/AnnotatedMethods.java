@@ -1,52 +1,87 @@
 package io.quorate.spring;
 
-import static io.quorate.internal.Printable.printable;
+import static java.util.Objects.requireNonNull;
 
+import io.quorate.leader.Candidate;
+import io.quorate.recipe.RecipeKeys;
 import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
-import org.aopalliance.intercept.MethodInvocation;
-import org.jspecify.annotations.Nullable;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.scope.ScopedObject;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
-import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
+import org.springframework.aop.support.StaticMethodMatcherPointcut;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.scheduling.config.ScheduledTask;
+import org.springframework.scheduling.config.ScheduledTaskHolder;
+import org.springframework.util.ClassUtils;
 
 /**
- * Finds the methods with {@link ClusterScheduled} and {@link LeaderOnly} in all beans, and puts a proxy around beans
- * that have the latter.
+ * Finds and checks the methods with {@link Locked}, {@link LeaderOnly} and {@link ClusterScheduled} in all beans, and
+ * puts a proxy around beans that have the first two.
  *
  * <p>It has no order, so it runs after the processors that create other proxies, and before the one of
  * {@code @Scheduled}.
  */
-final class AnnotatedMethods implements BeanPostProcessor {
+final class AnnotatedMethods implements BeanPostProcessor, ScheduledTaskHolder {
 
-    /**
-     * A method with {@link ClusterScheduled}.
-     *
-     * @param bean the bean, with its proxies
-     */
-    record Job(ClusterScheduled schedule, Object bean, Method method) {}
-
-    private final List<Job> jobs = new ArrayList<>();
+    private final ConfigurableListableBeanFactory beans;
+    private final Attributes attributes;
+    private final LeasedCalls calls;
+    private final Map<String, JobMethod> jobs = new ConcurrentHashMap<>();
     private final Map<String, LeaderOnlyWork> leaderOnly = new ConcurrentHashMap<>();
-    private final Advisor advisor = new DefaultPointcutAdvisor(
-            new AnnotationMatchingPointcut(null, LeaderOnly.class, true), (MethodInterceptor) this::invokeIfLeader);
+    private final Map<Class<?>, Set<Method>> methods = new ConcurrentHashMap<>();
+    private final Map<BeanMethod, List<Advisor>> guards = new ConcurrentHashMap<>();
+    private final Set<String> processed = ConcurrentHashMap.newKeySet();
+    private volatile boolean started;
+
+    /** Matches the calls of one method of a class. */
+    private static final class Calls extends StaticMethodMatcherPointcut {
+        private final BeanMethod target;
+
+        Calls(BeanMethod target) {
+            this.target = target;
+        }
+
+        @Override
+        public boolean matches(Method called, Class<?> targetClass) {
+            return called.equals(target.method())
+                    || AopUtils.getMostSpecificMethod(called, target.type()).equals(target.method());
+        }
+    }
+
+    private record BeanMethod(Class<?> type, Method method) {}
+
+    AnnotatedMethods(ConfigurableListableBeanFactory beans) {
+        this.beans = beans;
+        this.attributes = new Attributes(beans);
+        this.calls = new LeasedCalls(beans, new CurrentLease(leaderOnly));
+    }
+
+    LeasedCalls calls() {
+        return calls;
+    }
 
     /** Returns the methods that run once for each due time. */
-    List<Job> jobs() {
-        return jobs;
+    Collection<JobMethod> jobs() {
+        return jobs.values();
     }
 
     /** Returns the methods that only the leader runs, by the name of the leadership. */
@@ -54,76 +89,167 @@ final class AnnotatedMethods implements BeanPostProcessor {
         return leaderOnly;
     }
 
-    /** Returns whether a class has methods with one of the annotations. */
-    static boolean isIn(@Nullable Class<?> type) {
-        return type != null && !(scheduled(type).isEmpty() && guarded(type).isEmpty());
+    /** Refuses further jobs and leaderships, which would never start. */
+    void markStarted() {
+        started = true;
+    }
+
+    boolean hasProcessed(String beanName) {
+        return processed.contains(beanName);
+    }
+
+    @Override
+    public Set<ScheduledTask> getScheduledTasks() {
+        return jobs().stream().map(JobMethod::listing).collect(Collectors.toSet());
+    }
+
+    /** Returns the methods of a class that have one of the annotations. */
+    Set<Method> of(Class<?> type) {
+        if (Proxy.isProxyClass(type)) {
+            return Stream.of(type.getInterfaces())
+                    .flatMap(each -> of(each).stream())
+                    .collect(Collectors.toSet());
+        }
+        return methods.computeIfAbsent(
+                type,
+                same -> AnnotationUtils.isCandidateClass(type, Locked.class)
+                        ? MethodIntrospector.selectMethods(
+                                type,
+                                (Method method) -> MethodRules.isGuarded(method)
+                                        || MethodRules.has(method, ClusterScheduled.class))
+                        : Set.of());
     }
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String beanName) {
-        Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
-        if (!AnnotationUtils.isCandidateClass(type, Set.of(ClusterScheduled.class, LeaderOnly.class))) {
+        if (bean instanceof ScopedObject) {
+            // The beans behind this proxy come here themselves.
             return bean;
         }
-        Set<Method> guarded = guarded(type);
-        guarded.forEach(this::register);
-        Object result = guarded.isEmpty() ? bean : guard(bean, type);
-        scheduled(type)
-                .forEach((method, schedule) ->
-                        jobs.add(new Job(schedule, result, AopUtils.selectInvocableMethod(method, result.getClass()))));
+        calls.fence(bean);
+        Class<?> type = ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(bean));
+        Set<Method> annotated = new HashSet<>(of(type));
+        if (Proxy.isProxyClass(bean.getClass())) {
+            // As in a repository, the target may not implement the annotated interface.
+            of(bean.getClass()).stream()
+                    .filter(method -> !method.getDeclaringClass().isAssignableFrom(type))
+                    .forEach(annotated::add);
+        }
+        List<Advisor> advisors = new ArrayList<>();
+        for (Method method : annotated) {
+            advisors.addAll(prepare(beanName, type, method));
+            MethodRules.explain(method, () -> MethodRules.checkProxy(bean, method));
+            processed.add(beanName);
+        }
+        Object result = advisors.isEmpty() ? bean : proxy(bean, advisors);
+        annotated.forEach(method -> MethodRules.explain(method, () -> addJob(beanName, result, method)));
         return result;
     }
 
-    private static Set<Method> guarded(Class<?> type) {
-        return MethodIntrospector.selectMethods(
-                type, (Method method) -> AnnotatedElementUtils.hasAnnotation(method, LeaderOnly.class));
+    /** Checks a method, registers its leadership, and returns its guards, the outer one first. */
+    List<Advisor> prepare(String beanName, Class<?> type, Method method) {
+        BeanMethod key = new BeanMethod(type, method);
+        MethodRules.explain(method, () -> {
+            if (beans.containsBeanDefinition(beanName)) {
+                MethodRules.check(beans.getMergedBeanDefinition(beanName), method);
+            }
+            // Not computeIfAbsent: an expression in an attribute may create other beans.
+            if (!guards.containsKey(key)) {
+                MethodRules.check(type, method);
+                guards.putIfAbsent(
+                        key,
+                        interceptors(type, method).stream()
+                                .<Advisor>map(each -> new DefaultPointcutAdvisor(new Calls(key), each))
+                                .toList());
+            }
+        });
+        return requireNonNull(guards.get(key));
     }
 
-    private static Map<Method, ClusterScheduled> scheduled(Class<?> type) {
-        return MethodIntrospector.selectMethods(type, (MethodIntrospector.MetadataLookup<@Nullable ClusterScheduled>)
-                method -> AnnotatedElementUtils.findMergedAnnotation(method, ClusterScheduled.class));
-    }
-
-    private void register(Method method) {
-        if (method.getReturnType() != void.class) {
-            throw new IllegalStateException(printable("@LeaderOnly is for methods without a result: " + method
-                    + " would have none on the instances that do not lead"));
+    private List<MethodInterceptor> interceptors(Class<?> type, Method method) {
+        List<MethodInterceptor> interceptors = new ArrayList<>();
+        if (MethodRules.isGuarded(method)) {
+            requireClient();
+            Set<String> callers = SelfCalls.callersOf(type, method);
+            MethodRules.refuse(
+                    !callers.isEmpty(),
+                    "the call on 'this' in " + callers + " bypasses the proxy; move the method to another bean");
         }
-        work(method).add(method);
+        LeaderOnly leader = AnnotatedElementUtils.findMergedAnnotation(method, LeaderOnly.class);
+        if (leader != null) {
+            String name = recipeName(leader.value());
+            if (!leaderOnly.containsKey(name)) {
+                requireNotStarted();
+            }
+            LeaderOnlyWork work = leaderOnly.computeIfAbsent(name, same -> new LeaderOnlyWork());
+            work.add(method);
+            interceptors.add(new LeaderOnlyMethod(method, work, calls));
+        }
+        Locked locked = AnnotatedElementUtils.findMergedAnnotation(method, Locked.class);
+        if (locked != null) {
+            interceptors.add(new LockedMethod(locked, method, type, attributes, calls));
+        }
+        return interceptors;
     }
 
-    private LeaderOnlyWork work(Method method) {
-        LeaderOnly annotation = AnnotatedElementUtils.findMergedAnnotation(method, LeaderOnly.class);
-        return leaderOnly.computeIfAbsent(annotation == null ? "" : annotation.value(), name -> new LeaderOnlyWork());
+    private void addJob(String beanName, Object bean, Method method) {
+        ClusterScheduled annotation = AnnotatedElementUtils.findMergedAnnotation(method, ClusterScheduled.class);
+        if (annotation == null || JobMethod.isDisabled(annotation, attributes)) {
+            return;
+        }
+        requireClient();
+        String name = recipeName(annotation.name());
+        JobMethod other = jobs.get(name);
+        if (other == null) {
+            requireNotStarted();
+            jobs.put(
+                    name,
+                    new JobMethod(
+                            name,
+                            annotation,
+                            beanName,
+                            new ObservedMethod(bean, method, beans),
+                            attributes,
+                            calls.current()));
+        } else {
+            // Spring Cloud initializes a bean again when it rebinds its properties.
+            MethodRules.refuse(
+                    !other.is(beanName, method), "two methods are the job '" + name + "'; rename this one or " + other);
+        }
     }
 
-    private Object guard(Object bean, Class<?> type) {
+    /** Resolves and checks the name of a leadership or a job. A leading slash makes no other name. */
+    private String recipeName(String attribute) {
+        MethodRules.refuse(attribute.contains("#{#"), "only the name of a lock can depend on arguments");
+        return RecipeKeys.nameOf(Candidate.ROOT, RecipeKeys.of(Candidate.ROOT, attributes.text(attribute)))
+                .orElseThrow();
+    }
+
+    private void requireClient() {
+        MethodRules.refuse(
+                beans.getBeanNamesForType(RecipeLifecycle.class, false, false).length == 0,
+                "Quorate is switched off by quorate.enabled=false or an excluded auto-configuration;"
+                        + " for a single instance or a test, set quorate.uri=embedded: instead");
+    }
+
+    private void requireNotStarted() {
+        MethodRules.refuse(
+                started, "its bean was created after the start; let the @Bean method return the bean's class");
+    }
+
+    private Object proxy(Object bean, List<Advisor> advisors) {
         if (bean instanceof Advised advised && !advised.isFrozen()) {
-            advised.addAdvisor(0, advisor);
+            int position = calls.positionIn(advised);
+            for (Advisor advisor : advisors) {
+                if (advised.indexOf(advisor) < 0) {
+                    advised.addAdvisor(position++, advisor);
+                }
+            }
             return bean;
         }
         ProxyFactory factory = new ProxyFactory(bean);
         factory.setProxyTargetClass(true);
-        factory.addAdvisor(advisor);
-        return factory.getProxy(type.getClassLoader());
-    }
-
-    private @Nullable Object invokeIfLeader(MethodInvocation call) throws Throwable {
-        Object target = call.getThis();
-        Method method = target == null
-                ? call.getMethod()
-                : AopUtils.getMostSpecificMethod(call.getMethod(), AopProxyUtils.ultimateTargetClass(target));
-        LeaderOnlyWork work = work(method);
-        if (!work.enter()) {
-            return null;
-        }
-        boolean failed = true;
-        try {
-            Object result = call.proceed();
-            failed = false;
-            return result;
-        } finally {
-            work.leave(method, failed);
-        }
+        factory.addAdvisors(advisors);
+        return factory.getProxy(bean.getClass().getClassLoader());
     }
 }

@@ -11,8 +11,11 @@ import java.lang.annotation.Target;
  * which runs a method on each instance.
  *
  * <p>The method has no parameter, or a {@link io.quorate.job.JobRun}. It is the task of a
- * {@link io.quorate.job.ScheduledJob} with default options. If you need others, declare a {@code ScheduledJob} as a
- * bean. When the context closes, a run in progress may finish within 10 seconds before it is interrupted.
+ * {@link io.quorate.job.ScheduledJob}. Each run is observed as {@code tasks.scheduled.execution}. Its transactions are
+ * fenced as under {@link Locked}. A direct call of the method is no run, and has no lease.
+ *
+ * <p>All attributes may contain placeholders and expressions, which are resolved once. Set one of {@link #cron},
+ * {@link #every} and {@link #schedule}; the value {@code -} disables the job. A value out of its range ends the start.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
@@ -38,4 +41,33 @@ public @interface ClusterScheduled {
      * placeholders.
      */
     String every() default "";
+
+    /** Returns the name of a {@link io.quorate.job.Schedule} bean with the due times, instead of a cron expression. */
+    String schedule() default "";
+
+    /**
+     * Returns which due times run after an outage: {@code skip}, {@code latest} or {@code all}. See
+     * {@link io.quorate.job.ScheduledJob.MissedRuns}.
+     */
+    String missedRuns() default "latest";
+
+    /** Returns how late a run may start; 0 to 1,000 days. See {@link io.quorate.job.ScheduledJob.Builder#tolerance}. */
+    String tolerance() default "5m";
+
+    /** Returns whether a run is repeated if its instance crashed, was cut off or shut down. */
+    String repeatLostRuns() default "false";
+
+    /** Returns how often a method that throws runs again for the same due time; 0 to 20. */
+    String retries() default "0";
+
+    /** Returns the pause before the first retry; positive. It doubles with each further one. */
+    String retryDelay() default "1s";
+
+    /** Returns how long a run may continue at shutdown before its thread is interrupted; not negative. */
+    String closeTimeout() default "10s";
+
+    /**
+     * Returns the name of a {@link java.time.InstantSource} bean, such as a clock. The default is the system's clock.
+     */
+    String clock() default "";
 }

@@ -10,6 +10,9 @@ import java.lang.annotation.Target;
  * Lets a method of a bean run only on the instance that leads. On all others, a call returns at once. Meant for methods
  * with Spring's {@code @Scheduled}.
  *
+ * <p>A parameter of type {@link io.quorate.leader.Leadership} receives the term, also with {@code @Scheduled}. An event
+ * listener gets it from {@link CurrentLease}. Transactions are fenced as under {@link Locked}.
+ *
  * <p>The starter lets this instance compete for the leadership. If the leadership is about to end, the thread that runs
  * the method is interrupted. At shutdown, a running method first gets {@code quorate.leader-only-grace} to finish, 5
  * seconds by default. Another instance leads once the method has ended, at the latest 5 seconds after the interrupt.
@@ -27,6 +30,9 @@ import java.lang.annotation.Target;
 @Documented
 public @interface LeaderOnly {
 
-    /** Returns the name of the leadership, as for {@link io.quorate.Quorate#leaderLatch(String)}. */
+    /**
+     * Returns the name of the leadership, as for {@link io.quorate.Quorate#leaderLatch(String)}. May contain
+     * placeholders and expressions, which are resolved once.
+     */
     String value();
 }

@@ -50,7 +50,7 @@ final class LeaderOnlyWork {
     private @Nullable CompletableFuture<Void> drained;
 
     void add(Method method) {
-        locked(() -> failures.put(method, 0));
+        locked(() -> failures.putIfAbsent(method, 0));
     }
 
     /**
@@ -92,36 +92,49 @@ final class LeaderOnlyWork {
         return idle;
     }
 
-    void resume() {
-        locked(() -> drained = null);
-    }
-
-    /** Returns whether this thread may run a method now. It then calls {@link #leave} afterwards. */
-    boolean enter() {
+    boolean leads() {
         lock.lock();
         try {
-            // A nested call belongs to the term of the outer one.
-            Term term = termOfThisThread().orElse(drained == null ? terms.peekLast() : null);
-            if (term == null || term.leadership.shouldStop()) {
-                return false;
-            }
-            term.running.add(Thread.currentThread());
-            return true;
+            return terms.stream().anyMatch(term -> term.leadership.isHeld());
         } finally {
             lock.unlock();
         }
     }
 
-    void leave(Method method, boolean failed) {
+    void resume() {
+        locked(() -> drained = null);
+    }
+
+    /** Returns the term if this thread may run a method now. It then calls {@link #leave} afterwards. */
+    Optional<Leadership> enter() {
+        lock.lock();
+        try {
+            // A nested call belongs to the term of the outer one.
+            Term term = termOf(Thread.currentThread()).orElse(drained == null ? terms.peekLast() : null);
+            if (term == null || term.leadership.shouldStop()) {
+                return Optional.empty();
+            }
+            term.running.add(Thread.currentThread());
+            return Optional.of(term.leadership);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    void leave(Thread thread) {
         locked(() -> {
-            Term term = termOfThisThread().orElseThrow();
-            term.running.remove(Thread.currentThread());
-            failures.compute(
-                    method,
-                    (same, count) -> failed ? Math.min(FAILURES_BEFORE_HAND_OVER, count == null ? 1 : count + 1) : 0);
+            Term term = termOf(thread).orElseThrow();
+            term.running.remove(thread);
             stepDownIfAllFail(term);
             endIfIdle();
         });
+    }
+
+    /** Counts the outcome of a call, before its thread leaves. */
+    void count(Method method, boolean failed) {
+        locked(() -> failures.compute(
+                method,
+                (same, count) -> failed ? Math.min(FAILURES_BEFORE_HAND_OVER, count == null ? 1 : count + 1) : 0));
     }
 
     /** A hand-over interrupts and skips calls, so one failing method does not end the term of methods that work. */
@@ -132,10 +145,8 @@ final class LeaderOnlyWork {
         }
     }
 
-    private Optional<Term> termOfThisThread() {
-        return terms.stream()
-                .filter(term -> term.running.contains(Thread.currentThread()))
-                .findFirst();
+    private Optional<Term> termOf(Thread thread) {
+        return terms.stream().filter(term -> term.running.contains(thread)).findFirst();
     }
 
     private void endIfIdle() {

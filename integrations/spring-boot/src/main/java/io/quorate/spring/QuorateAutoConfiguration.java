@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -45,6 +46,8 @@ import org.springframework.core.env.Environment;
 @ConditionalOnProperty(name = "quorate.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(QuorateProperties.class)
 @Import({
+    QuorateAnnotationsAutoConfiguration.class,
+    LeaseArguments.class,
     MemberConfiguration.class,
     PostgresConfiguration.class,
     ImportConfiguration.class,
@@ -146,17 +149,14 @@ public final class QuorateAutoConfiguration {
     // instances
 
     @Bean
-    static AnnotatedMethods quorateAnnotatedMethods() {
-        return new AnnotatedMethods();
+    static BeanFactoryPostProcessor quorateScheduledWithLease() {
+        return ScheduledWithLease::install;
     }
 
-    /**
-     * Creates the client and the beans with annotated methods at the start, even if
-     * {@code spring.main.lazy-initialization} is set.
-     */
+    /** Creates the client at the start, even if {@code spring.main.lazy-initialization} is set. */
     @Bean
-    static LazyInitializationExcludeFilter quorateAnnotatedBeans() {
-        return (beanName, definition, type) -> type == Quorate.class || AnnotatedMethods.isIn(type);
+    static LazyInitializationExcludeFilter quorateEagerClient() {
+        return (beanName, definition, type) -> type == Quorate.class;
     }
 
     @Bean

@@ -1,18 +1,11 @@
 package io.quorate.spring;
 
-import static io.quorate.internal.Printable.printable;
-
 import io.quorate.Quorate;
-import io.quorate.job.JobRun;
-import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
 import io.quorate.leader.Candidate;
 import io.quorate.leader.LeaderElection;
 import io.quorate.shard.ShardOwner;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
 import java.time.Duration;
-import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -24,10 +17,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.boot.convert.DurationStyle;
 import org.springframework.context.SmartLifecycle;
-import org.springframework.scheduling.annotation.Scheduled;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * Starts the beans and annotated methods that compete with other instances, and hands them over first when the
@@ -80,11 +70,12 @@ final class RecipeLifecycle implements SmartLifecycle {
         candidates.forEach(this::start);
         beansOf(ShardOwner.class).forEach(owner -> start(owner::start, owner::closeAsync, owner::close));
         beansOf(ScheduledJob.class).forEach(this::start);
-        refuseDuplicates(methods.jobs());
-        methods.jobs().stream().flatMap(job -> jobOf(job).stream()).forEach(this::start);
+        methods.markStarted();
+        methods.jobs().forEach(job -> start(job.build(quorate, beansOf(ScheduledJob.class))));
         methods.leaderOnly().forEach((name, work) -> {
             Optional<Candidate> bean = candidates.stream()
-                    .filter(candidate -> candidate.name().equals(name))
+                    .filter(candidate ->
+                            candidate.name().equals(name) || candidate.name().equals("/" + name))
                     .findFirst();
             if (bean.isPresent()) {
                 bean.get().onElected(work::follow);
@@ -116,55 +107,6 @@ final class RecipeLifecycle implements SmartLifecycle {
     private void start(Runnable start, Runnable handOver, Runnable awaitEnd) {
         start.run();
         started.add(new Started(handOver, awaitEnd));
-    }
-
-    // ---------------------------------------------------------------- scheduled methods
-
-    private static void refuseDuplicates(List<AnnotatedMethods.Job> jobs) {
-        Map<String, Method> known = new HashMap<>();
-        for (AnnotatedMethods.Job job : jobs) {
-            String name = job.schedule().name();
-            Method other = known.put(name, job.method());
-            if (other != null) {
-                throw new IllegalStateException(printable("two methods are the job '" + name
-                        + "', and only one of them would run: rename " + other + " or " + job.method()));
-            }
-        }
-    }
-
-    private Optional<ScheduledJob> jobOf(AnnotatedMethods.Job job) {
-        ClusterScheduled annotation = job.schedule();
-        String cron = resolve(annotation.cron());
-        String every = resolve(annotation.every());
-        if (cron.isEmpty() == every.isEmpty()) {
-            throw new IllegalStateException(
-                    printable("@ClusterScheduled needs either cron or every: correct " + job.method()));
-        }
-        if (cron.equals(Scheduled.CRON_DISABLED)) {
-            return Optional.empty();
-        }
-        Schedule schedule = cron.isEmpty()
-                ? Schedule.every(DurationStyle.detectAndParse(every))
-                : Schedule.cron(cron, ZoneId.of(resolve(annotation.zone())));
-        return Optional.of(quorate.scheduledJob(annotation.name(), schedule, run -> invoke(job, run)));
-    }
-
-    private String resolve(String text) {
-        String resolved = beans.resolveEmbeddedValue(text);
-        return resolved == null ? "" : resolved;
-    }
-
-    private static void invoke(AnnotatedMethods.Job job, JobRun run) throws Exception {
-        ReflectionUtils.makeAccessible(job.method());
-        try {
-            if (job.method().getParameterCount() == 0) {
-                job.method().invoke(job.bean());
-            } else {
-                job.method().invoke(job.bean(), run);
-            }
-        } catch (InvocationTargetException e) {
-            ReflectionUtils.rethrowException(e.getCause());
-        }
     }
 
     // ---------------------------------------------------------------- shutdown

@@ -37,7 +37,11 @@ final class PostgresTest {
     private static final PostgresServer SERVER = PostgresServer.start();
 
     @Configuration(proxyBeanMethods = false)
-    @EnableAutoConfiguration
+    @EnableAutoConfiguration(
+            excludeName = {
+                "org.springframework.boot.autoconfigure.orm.jpa.HibernateJpaAutoConfiguration",
+                "org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration"
+            })
     static class Application {}
 
     static class Invoices {

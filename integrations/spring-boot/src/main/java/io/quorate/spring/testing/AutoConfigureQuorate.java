@@ -1,5 +1,6 @@
 package io.quorate.spring.testing;
 
+import io.quorate.spring.QuorateAutoConfiguration;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Inherited;
@@ -7,15 +8,21 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.test.context.ContextCustomizerFactories;
 
 /**
- * Connects the application of a {@code @SpringBootTest} to a quorum of three members in memory. The properties
- * {@code quorate.uri} and {@code quorate.member.*} have no effect then. Needs the artifact {@code quorate-testing}.
+ * Connects the application of a {@code @SpringBootTest}, or of a slice test such as {@code @WebMvcTest}, to a quorum of
+ * three members in memory. The properties {@code quorate.uri} and {@code quorate.member.*} have no effect then. Needs
+ * the artifact {@code quorate-testing}.
  *
  * <p>Test methods may have a parameter of type {@link io.quorate.embedded.testing.Faults}. All faults are healed after
- * each test. The quorum lives as long as the application context, which Spring keeps for other test classes with the
- * same configuration. Tests must therefore release what they acquire.
+ * each test.
+ *
+ * <p>Each test begins with the state that the application had after its start. After a test, its locks are released,
+ * its counters, values and tasks are removed, and circuit breakers are closed. If a test has changed a configuration,
+ * or has left a recipe such as a leader latch running, the next test gets a new context. Tests that share a context
+ * must not run in parallel.
  *
  * <p>Use {@link SameEnsemble} to start a second instance of the application.
  */
@@ -23,6 +30,7 @@ import org.springframework.test.context.ContextCustomizerFactories;
 @Retention(RetentionPolicy.RUNTIME)
 @Documented
 @Inherited
+@ImportAutoConfiguration(QuorateAutoConfiguration.class)
 @ExtendWith(FaultsOfContext.class)
 @ContextCustomizerFactories(EnsembleOfContext.Factory.class)
 public @interface AutoConfigureQuorate {}

@@ -1,16 +1,17 @@
 package io.quorate.spring.testing;
 
+import io.quorate.Quorate;
 import io.quorate.embedded.testing.TestEnsemble;
 import io.quorate.spi.Backend;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
-import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.test.context.ContextConfigurationAttributes;
 import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.ContextCustomizerFactory;
 import org.springframework.test.context.MergedContextConfiguration;
+import org.springframework.test.context.TestContextAnnotationUtils;
 
 /**
  * Gives an application context its own quorum. Contexts of several test classes are equal in this respect, so that
@@ -25,6 +26,10 @@ record EnsembleOfContext() implements ContextCustomizer {
         GenericApplicationContext beans = (GenericApplicationContext) context;
         beans.registerBean("quorateTestEnsemble", TestEnsemble.class, () -> TestEnsemble.start(MEMBERS));
         beans.registerBean(
+                "quorateInitialState",
+                InitialState.class,
+                () -> new InitialState(beans.getBeanProvider(Quorate.class)));
+        beans.registerBean(
                 "quorateBackend",
                 Backend.class,
                 () -> beans.getBean(TestEnsemble.class).ensemble().backend(),
@@ -37,7 +42,7 @@ record EnsembleOfContext() implements ContextCustomizer {
         @Override
         public @Nullable ContextCustomizer createContextCustomizer(
                 Class<?> testClass, List<ContextConfigurationAttributes> attributes) {
-            return AnnotatedElementUtils.hasAnnotation(testClass, AutoConfigureQuorate.class)
+            return TestContextAnnotationUtils.hasAnnotation(testClass, AutoConfigureQuorate.class)
                     ? new EnsembleOfContext()
                     : null;
         }

@@ -2,14 +2,13 @@ package io.quorate.spring.testing;
 
 import io.quorate.embedded.testing.Faults;
 import io.quorate.embedded.testing.TestEnsemble;
-import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.springframework.test.context.junit.jupiter.SpringExtension;
 
-/** Passes the faults of the context's quorum to test methods, and heals them after each test. */
-final class FaultsOfContext implements ParameterResolver, AfterEachCallback {
+/** Passes the faults of the context's quorum to test methods. */
+final class FaultsOfContext implements ParameterResolver {
 
     private static Faults faults(ExtensionContext context) {
         return SpringExtension.getApplicationContext(context)
@@ -25,10 +24,5 @@ final class FaultsOfContext implements ParameterResolver, AfterEachCallback {
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
         return faults(context);
-    }
-
-    @Override
-    public void afterEach(ExtensionContext context) {
-        faults(context).heal();
     }
 }

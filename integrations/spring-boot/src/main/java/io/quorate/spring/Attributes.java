@@ -1,0 +1,38 @@
+package io.quorate.spring;
+
+import java.util.Objects;
+import java.util.Optional;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.EmbeddedValueResolver;
+import org.springframework.boot.convert.ApplicationConversionService;
+import org.springframework.core.convert.ConversionException;
+
+/** Resolves the placeholders and expressions in the attributes of annotations. */
+record Attributes(ConfigurableListableBeanFactory beans) {
+
+    /** Resolves only the placeholders. */
+    String template(String text) {
+        String resolved = beans.resolveEmbeddedValue(text);
+        if (resolved == null || resolved.contains("${")) {
+            throw new IllegalArgumentException("a placeholder in '" + text + "' has no value; set the property");
+        }
+        return resolved;
+    }
+
+    String text(String text) {
+        return Objects.toString(new EmbeddedValueResolver(beans).resolveStringValue(template(text)), "");
+    }
+
+    /** Converts an attribute as Spring Boot converts a property. */
+    <T> T value(String attribute, String text, Class<T> type) {
+        String resolved = text(text);
+        String problem = attribute + " must be of type " + type.getSimpleName() + ", but is '" + resolved + "'";
+        try {
+            return Optional.ofNullable(
+                            ApplicationConversionService.getSharedInstance().convert(resolved, type))
+                    .orElseThrow(() -> new IllegalArgumentException(problem));
+        } catch (ConversionException e) {
+            throw new IllegalArgumentException(problem, e);
+        }
+    }
+}

@@ -1,0 +1,131 @@
+package io.quorate.spring;
+
+import static io.quorate.internal.Printable.printable;
+
+import io.quorate.Key;
+import io.quorate.leader.Leadership;
+import io.quorate.lease.Lease;
+import io.quorate.lease.LockLease;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Returns the leases under which the calling thread runs annotated methods. Inject this bean where a parameter for the
+ * lease does not fit, as in an event listener. Other threads do not inherit the leases. Thread-safe.
+ */
+public final class CurrentLease {
+
+    /** The leases of each thread that has some, oldest first. The lists are immutable. */
+    private final Map<Thread, List<Hold>> holds = new ConcurrentHashMap<>();
+
+    private final Map<String, LeaderOnlyWork> leaderships;
+
+    CurrentLease(Map<String, LeaderOnlyWork> leaderships) {
+        this.leaderships = leaderships;
+    }
+
+    /**
+     * Returns whether this instance has a leadership at this moment, for display. Any thread may ask.
+     *
+     * @throws IllegalArgumentException if no {@link LeaderOnly} method has this name
+     */
+    public boolean leads(String name) {
+        LeaderOnlyWork work = leaderships.get(name);
+        if (work == null) {
+            throw new IllegalArgumentException(
+                    printable("no @LeaderOnly method has the name '" + name + "'; use one of " + leaderships.keySet()));
+        }
+        return work.leads();
+    }
+
+    /**
+     * Returns the lease of the innermost {@link Locked} method. Do not close it.
+     *
+     * @throws IllegalStateException if this thread runs no such method
+     */
+    public LockLease lock() {
+        return innermost(LockLease.class, "@Locked");
+    }
+
+    /**
+     * Returns the term of the innermost {@link LeaderOnly} or {@link ClusterScheduled} method.
+     *
+     * @throws IllegalStateException if this thread runs no such method
+     */
+    public Leadership leadership() {
+        return innermost(Leadership.class, "@LeaderOnly or @ClusterScheduled");
+    }
+
+    private <L> L innermost(Class<L> type, String annotation) {
+        return ofThisThread()
+                .filter(hold -> hold.running)
+                .map(Hold::lease)
+                .filter(type::isInstance)
+                .map(type::cast)
+                .reduce((outer, inner) -> inner)
+                .orElseThrow(() -> new IllegalStateException(
+                        "this thread runs no " + annotation + " method; call one from another bean"));
+    }
+
+    /** Returns the leases of this thread, with those that only wait for the end of a transaction. */
+    List<Lease> all() {
+        return ofThisThread().map(Hold::lease).distinct().toList();
+    }
+
+    /** Returns the lease that this thread has of a lock. */
+    Optional<Lease> ofLock(Key lock) {
+        return ofThisThread()
+                .filter(hold -> Objects.equals(lock, hold.lock))
+                .map(Hold::lease)
+                .findFirst();
+    }
+
+    private Stream<Hold> ofThisThread() {
+        return holds.getOrDefault(Thread.currentThread(), List.of()).stream();
+    }
+
+    /** Adds a lease to this thread. The key is null for a term. */
+    Hold hold(Lease lease, @Nullable Key lock) {
+        Hold hold = new Hold(lease, lock);
+        holds.merge(
+                hold.thread,
+                List.of(hold),
+                (old, added) -> Stream.concat(old.stream(), added.stream()).toList());
+        return hold;
+    }
+
+    /** The use of a lease by one call. */
+    final class Hold {
+        private final Thread thread = Thread.currentThread();
+        private final Lease lease;
+        private final @Nullable Key lock;
+        private boolean running = true;
+
+        private Hold(Lease lease, @Nullable Key lock) {
+            this.lease = lease;
+            this.lock = lock;
+        }
+
+        Lease lease() {
+            return lease;
+        }
+
+        void methodReturned() {
+            running = false;
+        }
+
+        /** Removes the hold, from any thread. Returns whether it was the last one of its lease. */
+        boolean end() {
+            List<Hold> left = holds.computeIfPresent(thread, (same, old) -> {
+                List<Hold> others = old.stream().filter(hold -> hold != this).toList();
+                return others.isEmpty() ? null : others;
+            });
+            return left == null || left.stream().noneMatch(hold -> hold.lease.equals(lease));
+        }
+    }
+}

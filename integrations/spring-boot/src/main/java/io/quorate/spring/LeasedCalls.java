@@ -1,0 +1,85 @@
+package io.quorate.spring;
+
+import io.quorate.job.JobRun;
+import io.quorate.leader.Leadership;
+import io.quorate.lease.Lease;
+import io.quorate.lease.LockLease;
+import java.lang.reflect.Method;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.target.EmptyTargetSource;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.util.ClassUtils;
+
+/** Connects the lease of a call to its parameters, and to transactions if the application has them. */
+final class LeasedCalls {
+
+    private final CurrentLease current;
+    private final @Nullable Transactions transactions;
+
+    LeasedCalls(ListableBeanFactory beans, CurrentLease current) {
+        this.current = current;
+        transactions = isPresent("org.springframework.transaction.TransactionManager")
+                ? new Transactions(beans, current)
+                : null;
+    }
+
+    static boolean isPresent(String className) {
+        return ClassUtils.isPresent(className, LeasedCalls.class.getClassLoader());
+    }
+
+    /** Returns whether the starter supplies the parameters of a type. */
+    static boolean isLease(Class<?> type) {
+        return type == Lease.class || type == LockLease.class || type == Leadership.class || type == JobRun.class;
+    }
+
+    static @Nullable Object proceed(MethodInvocation call, Method method, Lease lease) throws Throwable {
+        pass(lease, method, call.getArguments());
+        return call.proceed();
+    }
+
+    /** Puts a lease into the arguments that can take it. */
+    static void pass(Lease lease, Method method, @Nullable Object[] arguments) {
+        Class<?>[] types = method.getParameterTypes();
+        for (int i = 0; i < types.length; i++) {
+            if (isLease(types[i]) && types[i].isInstance(lease)) {
+                arguments[i] = lease;
+            }
+        }
+    }
+
+    CurrentLease current() {
+        return current;
+    }
+
+    /** Called when a method has ended. Runs the release after the caller's transaction, or at once if there is none. */
+    void afterTransaction(Method method, CurrentLease.Hold hold, Runnable release) {
+        hold.methodReturned();
+        if (transactions == null || !transactions.defer(method, release)) {
+            release.run();
+        }
+    }
+
+    /** Checks the leases before each commit, if the bean is a transaction manager. */
+    void fence(Object bean) {
+        if (transactions != null) {
+            transactions.fence(bean);
+        }
+    }
+
+    /**
+     * Returns the place for a guard among the advisors of a proxy: after security checks, but before the transaction.
+     */
+    int positionIn(Advised proxy) {
+        Advisor[] advisors = proxy.getAdvisors();
+        for (int i = 0; i < advisors.length; i++) {
+            if (transactions != null && Transactions.isBegunBy(advisors[i])) {
+                return i;
+            }
+        }
+        // Without a target, the last advisor answers the call itself.
+        return proxy.getTargetSource() instanceof EmptyTargetSource ? 0 : advisors.length;
+    }
+}

@@ -1,0 +1,49 @@
+package io.quorate.spring;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Runs a method of a bean under a {@linkplain io.quorate.Quorate#lock lock}, on the calling thread.
+ *
+ * <p>The lock surrounds the method's transaction. If the caller has begun a transaction, the lock lasts until that one
+ * has ended. A transaction whose lock is lost rolls back with {@link io.quorate.OwnershipLostException}. On the
+ * PostgreSQL backend, the server checks the lock inside the commit.
+ *
+ * <p>A parameter of type {@link io.quorate.lease.LockLease} receives the lease, in place of the caller's argument.
+ * {@link CurrentLease} also returns it. A nested call for the same name on the same thread shares the lease.
+ *
+ * <p>If the backend does not answer, the call fails with a {@link io.quorate.QuorateException} other than
+ * {@link LockBusyException}. An interrupt of the wait throws {@link InterruptedException} if the method declares it.
+ * Otherwise the thread stays interrupted, and the call throws {@link IllegalStateException}.
+ *
+ * <p>The application does not start if the lock could not cover the method, for example a final or asynchronous one.
+ */
+@Target(ElementType.METHOD)
+@Retention(RetentionPolicy.RUNTIME)
+@Documented
+public @interface Locked {
+
+    /**
+     * Returns the name of the lock, such as {@code orders/#{#id}}. It may contain placeholders, and expressions that
+     * refer to arguments ({@code #id}, {@code #p0}) and beans. A call throws {@link IllegalArgumentException} if an
+     * expression yields null, or an object without a {@code toString()} of its own.
+     */
+    String value();
+
+    /**
+     * Returns how long a call waits for other holders, such as {@code 500ms}; with {@code 0s} it does not wait. May
+     * contain placeholders and expressions.
+     */
+    String waitTime() default "10s";
+
+    /**
+     * Returns the name of a method of the same bean that runs instead, without the lock, if the lock is busy. It has
+     * the same return type and the same parameters, but none for a lease. By default, the call throws
+     * {@link LockBusyException}.
+     */
+    String fallback() default "";
+}

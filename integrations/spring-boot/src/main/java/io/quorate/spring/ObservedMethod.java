@@ -1,0 +1,38 @@
+package io.quorate.spring;
+
+import io.micrometer.observation.ObservationRegistry;
+import java.lang.reflect.Method;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.scheduling.support.DefaultScheduledTaskObservationConvention;
+import org.springframework.scheduling.support.ScheduledTaskObservationContext;
+import org.springframework.scheduling.support.ScheduledTaskObservationDocumentation;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/** Calls a scheduled method within the observation that Spring has for {@code @Scheduled}. */
+record ObservedMethod(Object bean, Method method, BeanFactory beans) {
+
+    /**
+     * Calls the method through the bean's proxy. Wraps a checked exception in an {@link UndeclaredThrowableException}.
+     */
+    void call(@Nullable Object[] arguments) {
+        Method invocable = AopUtils.selectInvocableMethod(method, bean.getClass());
+        ReflectionUtils.makeAccessible(invocable);
+        ScheduledTaskObservationContext context = new ScheduledTaskObservationContext(bean, method);
+        ObservationRegistry registry =
+                beans.getBeanProvider(ObservationRegistry.class).getIfUnique(() -> ObservationRegistry.NOOP);
+        ScheduledTaskObservationDocumentation.TASKS_SCHEDULED_EXECUTION
+                .observation(null, new DefaultScheduledTaskObservationConvention(), () -> context, registry)
+                .observe(() -> {
+                    ReflectionUtils.invokeMethod(invocable, bean, arguments);
+                    context.setComplete(true);
+                });
+    }
+
+    @Override
+    public String toString() {
+        return ClassUtils.getQualifiedMethodName(method);
+    }
+}

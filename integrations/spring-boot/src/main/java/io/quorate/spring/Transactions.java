@@ -1,0 +1,116 @@
+package io.quorate.spring;
+
+import io.quorate.lease.Lease;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.Advisor;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.transaction.ConfigurableTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
+import org.springframework.transaction.interceptor.TransactionAttribute;
+import org.springframework.transaction.interceptor.TransactionInterceptor;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.StringUtils;
+
+/** Ties the transactions of a thread to its leases. Loaded only if the application has {@code spring-tx}. */
+final class Transactions {
+
+    private final ListableBeanFactory beans;
+    private final CurrentLease current;
+    private final OpenTransactions open = new OpenTransactions();
+    private final AnnotationTransactionAttributeSource annotations = new AnnotationTransactionAttributeSource(false);
+
+    Transactions(ListableBeanFactory beans, CurrentLease current) {
+        this.beans = beans;
+        this.current = current;
+    }
+
+    static boolean isBegunBy(Advisor advisor) {
+        return advisor.getAdvice() instanceof TransactionInterceptor;
+    }
+
+    /** Runs an action after the caller's transaction. Returns false if the method took part in none. */
+    boolean defer(Method method, Runnable action) {
+        if (open.deferIfSeveral(action)) {
+            return true;
+        }
+        if (!TransactionSynchronizationManager.isSynchronizationActive()
+                || !TransactionSynchronizationManager.isActualTransactionActive()
+                || suspendsTransaction(method)) {
+            return false;
+        }
+        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void afterCompletion(int status) {
+                action.run();
+            }
+        });
+        return true;
+    }
+
+    private boolean suspendsTransaction(Method method) {
+        TransactionAttribute own = annotations.getTransactionAttribute(method, method.getDeclaringClass());
+        // A named manager may be another one than the caller's, whose transaction then stays open.
+        return own != null
+                && !StringUtils.hasText(own.getQualifier())
+                && (own.getPropagationBehavior() == TransactionDefinition.PROPAGATION_REQUIRES_NEW
+                        || own.getPropagationBehavior() == TransactionDefinition.PROPAGATION_NOT_SUPPORTED);
+    }
+
+    /** Adds the check to a transaction manager, once. Ignores other beans. */
+    void fence(Object bean) {
+        if (bean instanceof PlatformTransactionManager && bean instanceof ConfigurableTransactionManager manager) {
+            List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
+            if (listeners.stream().noneMatch(each -> each instanceof CommitCheck check && check.current() == current)) {
+                boolean hasPostgres = LeasedCalls.isPresent("io.quorate.postgres.PostgresFence")
+                        && LeasedCalls.isPresent("org.springframework.jdbc.datasource.DataSourceUtils");
+                listeners.add(new CommitCheck(
+                        manager,
+                        open,
+                        current,
+                        hasPostgres ? new AutomaticFence(beans, manager)::protect : leases -> {}));
+                manager.setTransactionExecutionListeners(listeners);
+            }
+        }
+    }
+
+    /** Follows the transactions of one manager. */
+    private record CommitCheck(Object manager, OpenTransactions open, CurrentLease current, Consumer<List<Lease>> fence)
+            implements TransactionExecutionListener {
+
+        @Override
+        public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
+            if (failure == null && transaction.isNewTransaction()) {
+                open.begun(manager, transaction);
+            }
+        }
+
+        @Override
+        public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
+            open.ended(transaction);
+        }
+
+        @Override
+        public void afterRollback(TransactionExecution transaction, @Nullable Throwable failure) {
+            open.ended(transaction);
+        }
+
+        /** Runs after all synchronizations. If it throws, the manager rolls back. */
+        @Override
+        public void beforeCommit(TransactionExecution transaction) {
+            List<Lease> leases = current.all();
+            if (!leases.isEmpty() && transaction.isNewTransaction() && !transaction.isReadOnly()) {
+                leases.forEach(Lease::ensureHeld);
+                fence.accept(leases);
+            }
+        }
+    }
+}

@@ -1,0 +1,236 @@
+package io.quorate.spring.testing;
+
+import io.quorate.Bytes;
+import io.quorate.Commit;
+import io.quorate.CommitFailedException;
+import io.quorate.Entry;
+import io.quorate.Key;
+import io.quorate.Quorate;
+import io.quorate.barrier.DistributedBarrier;
+import io.quorate.breaker.CircuitBreaker;
+import io.quorate.config.ConfigPublisher;
+import io.quorate.discovery.ServiceRegistration;
+import io.quorate.group.Membership;
+import io.quorate.internal.EscapingLogger;
+import io.quorate.job.JobSnapshot;
+import io.quorate.job.ScheduledJob;
+import io.quorate.leader.Candidate;
+import io.quorate.lock.DistributedLock;
+import io.quorate.lock.DistributedReadWriteLock;
+import io.quorate.lock.DistributedSemaphore;
+import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.RecipeKeys;
+import io.quorate.shard.ShardOwner;
+import io.quorate.spi.Generation;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.util.Assert;
+
+/** Remembers the entries of an application before its first test, and restores them while the application runs. */
+final class InitialState {
+
+    private static final Logger log = EscapingLogger.of(InitialState.class);
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final int MAX_POLLS = 100;
+
+    /** The recipes that join again if their ticket is deleted. Only closing them removes them. */
+    private static final List<Key> PARTICIPANTS =
+            List.of(Candidate.ROOT, Membership.ROOT, ServiceRegistration.ROOT, ScheduledJob.QUEUES, ShardOwner.ROOT);
+
+    private static final List<Key> HELD = List.of(
+            DistributedLock.ROOT, DistributedReadWriteLock.ROOT, DistributedSemaphore.ROOT, DistributedBarrier.ROOT);
+
+    private final ObjectProvider<Quorate> client;
+    private @Nullable Map<Key, Entry> initial;
+
+    InitialState(ObjectProvider<Quorate> client) {
+        this.client = client;
+    }
+
+    /** Remembers the entries at the first call, once the application's recipes have joined. */
+    void capture() throws InterruptedException {
+        if (initial != null) {
+            return;
+        }
+        try {
+            Map<Key, Entry> before;
+            Map<Key, Entry> now = read();
+            int polls = 0;
+            do {
+                LockSupport.parkNanos(5 * POLL_NANOS);
+                before = now;
+                now = read();
+            } while (!participants(now).equals(participants(before)) && ++polls < MAX_POLLS);
+            initial = now;
+        } catch (RuntimeException e) {
+            log.info("Cannot read the state of the quorum, so the next test gets a new context: {}", e.toString());
+        }
+    }
+
+    /** Returns false if only a new application context has the initial state. */
+    boolean restore() throws InterruptedException {
+        Map<Key, Entry> wanted = initial;
+        if (wanted == null) {
+            return false;
+        }
+        try {
+            // A running watcher never returns to its defaults.
+            Assert.state(configurations(read()).equals(configurations(wanted)), "a configuration has changed");
+            // A waiter joins again if its ticket is deleted.
+            awaitUntil(
+                    () -> tickets(read(), HELD).values().stream().allMatch(count -> count == 1), "a lock has waiters");
+            resetBreakers();
+            resetJobs();
+            awaitUntil(() -> restoreEntries(wanted), "entries keep changing");
+            Map<Key, Long> allowed = participants(wanted);
+            awaitUntil(
+                    () -> participants(read()).entrySet().stream()
+                            .allMatch(queue -> queue.getValue() <= allowed.getOrDefault(queue.getKey(), 0L)),
+                    "a recipe of the test still runs");
+            awaitUntil(
+                    () -> breakers().stream().map(CircuitBreaker::view).allMatch(InitialState::isFresh),
+                    "a circuit breaker is still in use");
+            return true;
+        } catch (RuntimeException e) {
+            log.info("The next test gets a new context: {}", e.getMessage());
+            return false;
+        }
+    }
+
+    /** An override makes a breaker forget its calls. It ends when its entry is deleted. */
+    private void resetBreakers() throws InterruptedException {
+        for (CircuitBreaker breaker : breakers()) {
+            if (!isFresh(breaker.view())) {
+                CircuitBreaker.ManualOverride reset =
+                        CircuitBreaker.ManualOverride.disabled("reset after a test", TIMEOUT);
+                breaker.override(reset);
+                awaitUntil(() -> breaker.view().override().equals(Optional.of(reset)), "a circuit breaker is detached");
+            }
+        }
+    }
+
+    private List<CircuitBreaker> breakers() {
+        return CircuitBreaker.allOf(client.getObject());
+    }
+
+    private static boolean isFresh(CircuitBreaker.View view) {
+        return view.state() == CircuitBreaker.State.CLOSED
+                && view.override().isEmpty()
+                && view.window().calls() == 0;
+    }
+
+    /** Removes histories and pauses. An older entry would let due times run again. */
+    private void resetJobs() throws InterruptedException {
+        try (var jobs = ScheduledJob.watchAll(client.getObject())) {
+            for (Map.Entry<String, JobSnapshot> job : jobs.await(TIMEOUT).entrySet()) {
+                if (job.getValue().pause().isPresent() || !job.getValue().runs().isEmpty()) {
+                    commit(Commit.builder().delete(RecipeKeys.of(ScheduledJob.ROOT, job.getKey())));
+                }
+            }
+        }
+    }
+
+    /** Returns whether there was nothing to change. Children come before their parents. */
+    private boolean restoreEntries(Map<Key, Entry> wanted) throws InterruptedException {
+        NavigableMap<Key, Entry> now = read();
+        boolean changed = false;
+        for (Entry entry : now.descendingMap().values()) {
+            boolean removable = entry.isSessionOwned() ? isBelow(entry, HELD) : isData(entry);
+            if (removable && !wanted.containsKey(entry.key())) {
+                boolean deleted = commit(Commit.builder().delete(entry.key()));
+                // A semaphore in use writes its initial number of permits again.
+                changed |=
+                        deleted && entry.value() != null && !entry.key().startsWith(DistributedSemaphore.PERMITS_ROOT);
+            }
+        }
+        for (Entry entry : wanted.values()) {
+            Entry found = now.get(entry.key());
+            Bytes value = entry.value();
+            if (isData(entry) && value != null && (found == null || !Objects.equals(value, found.value()))) {
+                commit(
+                        found == null
+                                ? Commit.builder().create(entry.key(), value)
+                                : Commit.builder().update(entry.key(), value));
+                changed = true;
+            }
+        }
+        return !changed;
+    }
+
+    private boolean commit(Commit.Builder change) throws InterruptedException {
+        try {
+            client.getObject().commit(change.build());
+            return true;
+        } catch (CommitFailedException e) {
+            // The entry is gone already, or it is the parent of one that stays.
+            return false;
+        }
+    }
+
+    private static boolean isData(Entry entry) {
+        return !entry.key().isRoot()
+                && !entry.isSessionOwned()
+                && !isBelow(entry, PARTICIPANTS)
+                && !isBelow(entry, List.of(ScheduledJob.ROOT, Generation.KEY))
+                && !isConfiguration(entry);
+    }
+
+    /** Histories and other parts of configurations have roots of their own, with the same beginning. */
+    private static boolean isConfiguration(Entry entry) {
+        return entry.key().toString().startsWith(ConfigPublisher.ROOT.toString());
+    }
+
+    private static boolean isBelow(Entry entry, List<Key> roots) {
+        return roots.stream().anyMatch(entry.key()::startsWith);
+    }
+
+    private static List<Entry> configurations(Map<Key, Entry> entries) {
+        return entries.values().stream()
+                .filter(entry -> isConfiguration(entry) && !entry.isSessionOwned() && entry.value() != null)
+                .toList();
+    }
+
+    private static Map<Key, Long> participants(Map<Key, Entry> entries) {
+        return tickets(entries, PARTICIPANTS);
+    }
+
+    /** Counts the tickets in each queue below some roots. */
+    private static Map<Key, Long> tickets(Map<Key, Entry> entries, List<Key> roots) {
+        return entries.values().stream()
+                .filter(entry -> entry.isSessionOwned() && isBelow(entry, roots))
+                .collect(Collectors.groupingBy(entry -> entry.key().parent().orElseThrow(), Collectors.counting()));
+    }
+
+    private NavigableMap<Key, Entry> read() throws InterruptedException {
+        RecipeContext context = client.getObject().context();
+        NavigableMap<Key, Entry> entries = new TreeMap<>();
+        context.await("reading all entries", () -> context.call(session -> session.snapshot(Key.ROOT)))
+                .entries()
+                .forEach(entry -> entries.put(entry.key(), entry));
+        return entries;
+    }
+
+    private static void awaitUntil(Check check, String problem) throws InterruptedException {
+        for (int polls = 0; !check.holds(); polls++) {
+            Assert.state(polls < MAX_POLLS, problem);
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+    }
+
+    private interface Check {
+        boolean holds() throws InterruptedException;
+    }
+}

@@ -1,0 +1,111 @@
+package io.quorate.spring;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.OwnershipLostException;
+import io.quorate.Quorate;
+import io.quorate.TimeoutExceededException;
+import io.quorate.embedded.testing.Faults;
+import io.quorate.lease.LockLease;
+import io.quorate.spring.testing.AutoConfigureQuorate;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.test.context.SpringBootTest;
+
+@SpringBootTest(
+        classes = LockedTest.Orders.class,
+        webEnvironment = SpringBootTest.WebEnvironment.NONE,
+        properties = {"tenant=acme", "patience=50ms", "quorate.operation-timeout=2s"})
+@AutoConfigureQuorate
+final class LockedTest {
+
+    record Order(@Nullable Object id) {}
+
+    static class Orders {
+
+        @Locked(value = "${tenant}/#{#order.id}", waitTime = "${patience}")
+        void pay(Order order, Runnable work) {
+            work.run();
+        }
+
+        @Locked(value = "#{@environment.getProperty('tenant')}/#{#p1}", waitTime = "#{0}", fallback = "busy")
+        Object ship(@Nullable LockLease lease, String id) {
+            return requireNonNull(lease);
+        }
+
+        String busy(String id) {
+            return "busy " + id;
+        }
+
+        @Locked("stock")
+        void count() throws InterruptedException {}
+    }
+
+    @Autowired
+    private Orders orders;
+
+    @Autowired
+    private Quorate quorate;
+
+    @Autowired
+    private CurrentLease current;
+
+    @Test
+    void busyLockThrowsOrRunsTheFallback() throws InterruptedException {
+        for (String id : List.of("42", "a//b/", "#{1}${tenant}", "x".repeat(300))) {
+            assertThat(quorate.lock("acme/" + id).tryAcquire()).isPresent();
+
+            assertThatThrownBy(() -> orders.pay(new Order(id), Assertions::fail))
+                    .hasMessageContaining("PT0.05S")
+                    .isInstanceOfSatisfying(
+                            LockBusyException.class,
+                            busy -> assertThat(busy.lockName()).isEqualTo("acme/" + id));
+            assertThat(orders.ship(null, id)).isEqualTo("busy " + id);
+            assertThat(orders.ship(null, id + "0")).isInstanceOf(LockLease.class);
+        }
+    }
+
+    @Test
+    void nestedCallSharesTheLease() {
+        orders.pay(new Order(42), () -> {
+            assertThat(orders.ship(null, "42")).isSameAs(current.lock());
+            assertThat(current.lock().isHeld()).isTrue();
+            current.lock().close();
+            assertThatThrownBy(() -> orders.ship(null, "42")).isInstanceOf(OwnershipLostException.class);
+        });
+        assertThatThrownBy(current::lock).hasMessageContaining("no @Locked method");
+    }
+
+    @Test
+    void failedMethodReleasesTheLock() throws InterruptedException {
+        assertThatThrownBy(() -> orders.pay(new Order(42), () -> Assertions.fail("declined")))
+                .hasMessage("declined");
+        assertThat(quorate.lock("acme/42").tryAcquire()).isPresent();
+    }
+
+    @Test
+    void valueWithoutATextIsRefused() {
+        assertThatThrownBy(() -> orders.pay(new Order(null), () -> {})).hasMessageContaining("is null");
+        assertThatThrownBy(() -> orders.pay(new Order(new byte[1]), () -> {})).hasMessageContaining("no toString()");
+    }
+
+    @Test
+    void interruptEndsTheWait() throws InterruptedException {
+        assertThat(quorate.multiLock(List.of("stock", "acme/42")).tryAcquire()).isPresent();
+        Thread.currentThread().interrupt();
+        assertThatThrownBy(() -> orders.pay(new Order(42), () -> {})).hasCauseInstanceOf(InterruptedException.class);
+        assertThatThrownBy(orders::count).isInstanceOf(InterruptedException.class);
+    }
+
+    @Test
+    void silentBackendIsNotABusyLock(Faults faults) {
+        faults.cut(quorate);
+        assertThatThrownBy(() -> orders.pay(new Order(42), Assertions::fail))
+                .isInstanceOf(TimeoutExceededException.class);
+    }
+}
