@@ -1,8 +1,15 @@
 package io.quorate.spring;
 
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.job.Schedule;
+import io.quorate.job.ScheduledJob;
 import java.time.Duration;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.springframework.boot.convert.ApplicationConversionService;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.support.CronExpression;
@@ -18,7 +25,29 @@ final class AttributeParsers {
         if (annotation == Scheduled.class) {
             return Optional.of(text -> parseScheduled(attribute, text));
         }
+        if (annotation == ClusterScheduled.class || annotation == Locked.class) {
+            return Optional.of(text -> parseOwn(attribute, text));
+        }
         return Optional.empty();
+    }
+
+    private static void parseOwn(String attribute, String text) {
+        boolean isUnset = text.isEmpty() || text.equals(Scheduled.CRON_DISABLED);
+        switch (attribute) {
+            case "cron" -> Schedule.cron(isUnset ? "0 0 * * *" : text, ZoneOffset.UTC);
+            case "every" -> Schedule.every(convert(isUnset ? "1h" : text, Duration.class));
+            case "zone" -> convert(text, ZoneId.class);
+            case "missedRuns" -> convert(text, ScheduledJob.MissedRuns.class);
+            case "repeatLostRuns" -> convert(text, Boolean.class);
+            case "retries" -> require(convert(text, Integer.class) >= 0);
+            case "tolerance", "retryDelay", "closeTimeout", "waitTime" ->
+                require(!convert(text, Duration.class).isNegative());
+            default -> {}
+        }
+    }
+
+    private static <T> T convert(String text, Class<T> type) {
+        return requireNonNull(ApplicationConversionService.getSharedInstance().convert(text, type));
     }
 
     private static void parseScheduled(String attribute, String text) {

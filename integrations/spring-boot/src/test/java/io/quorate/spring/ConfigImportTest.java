@@ -133,6 +133,9 @@ final class ConfigImportTest {
             };
         }
 
+        @ClusterScheduled(name = "stock", every = "${stock.every:1h}")
+        void countStock() {}
+
         @Scheduled(cron = "${report.cron:-}")
         void report() {}
 
@@ -211,6 +214,8 @@ final class ConfigImportTest {
         assertThat(prices.check(set("waitSeconds", "-3").set("colours", "a,b")).reasons())
                 .isEmpty();
         assertRefused(set("wait-seconds", "3"), "unknown key");
+        assertRefused(set("stock.every", "often"), "the value is not valid (Shop.countStock)");
+        assertThat(prices.check(set("stock.every", "5m")).reasons()).isEmpty();
         assertRefused(set("cleaner.days", "x"), "no valid int");
         assertRefused(set("quorate.breakers.defaults.failure-ratio", "9"), "at most 1");
         assertThat(prices.check(set("quorate.breakers.instances.bank.failure-ratio", "0.9"))

@@ -1,6 +1,7 @@
 package io.quorate.spring.testing;
 
 import io.quorate.spring.QuorateAutoConfiguration;
+import io.quorate.spring.breaker.QuorateBreakerAutoConfiguration;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Inherited;
@@ -30,7 +31,7 @@ import org.springframework.test.context.ContextCustomizerFactories;
 @Retention(RetentionPolicy.RUNTIME)
 @Documented
 @Inherited
-@ImportAutoConfiguration(QuorateAutoConfiguration.class)
+@ImportAutoConfiguration({QuorateAutoConfiguration.class, QuorateBreakerAutoConfiguration.class})
 @ExtendWith(FaultsOfContext.class)
 @ContextCustomizerFactories(EnsembleOfContext.Factory.class)
 public @interface AutoConfigureQuorate {}

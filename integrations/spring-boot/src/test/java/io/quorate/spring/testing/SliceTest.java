@@ -8,7 +8,9 @@ import io.quorate.spring.LockBusyException;
 import io.quorate.spring.Locked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.cloud.client.circuitbreaker.CircuitBreakerFactory;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ResponseEntity;
 import org.springframework.test.context.ContextConfiguration;
@@ -55,6 +57,11 @@ final class SliceTest {
 
     static Stock stock() {
         return new Stock();
+    }
+
+    @Test
+    void sliceHasCircuitBreakers(@Autowired CircuitBreakerFactory<?, ?> breakers) {
+        assertThat(breakers.create("bank").run(() -> "paid")).isEqualTo("paid");
     }
 
     @RepeatedTest(2)

@@ -1,10 +1,8 @@
 package io.quorate.samples.shop;
 
-import io.quorate.config.ConfigWatcher;
 import io.quorate.lease.LockLease;
 import io.quorate.spring.ClusterScheduled;
 import io.quorate.spring.Locked;
-import java.io.IOException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,18 +19,18 @@ class Checkout {
     private static final Logger log = LoggerFactory.getLogger(Checkout.class);
 
     private final Bank bank;
-    private final ConfigWatcher<Prices> prices;
+    private final Prices prices;
     private final AtomicInteger paid = new AtomicInteger();
 
-    Checkout(Bank bank, ConfigWatcher<Prices> prices) {
+    Checkout(Bank bank, Prices prices) {
         this.bank = bank;
         this.prices = prices;
     }
 
     @PostMapping("/orders/{id}/payment")
     @Locked(value = "orders/#{#id}", waitTime = "0s", fallback = "busy")
-    ResponseEntity<String> pay(@PathVariable String id, LockLease lease) throws IOException, InterruptedException {
-        String receipt = bank.pay(id, prices.current().value().order(), lease.token());
+    ResponseEntity<String> pay(@PathVariable String id, LockLease lease) {
+        String receipt = bank.pay(id, prices.getOrder(), lease.token());
         paid.incrementAndGet();
         return ResponseEntity.ok(receipt);
     }

@@ -1,10 +1,7 @@
 package io.quorate.samples.shop;
 
-import io.quorate.config.ConfigWatcher;
-import io.quorate.spring.ConfigWatchers;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
-import org.springframework.context.annotation.Bean;
 import org.springframework.scheduling.annotation.EnableScheduling;
 
 /** One instance of the shop. */
@@ -19,10 +16,5 @@ public class ShopApplication {
     public static void main(String[] args) {
         SpringApplication.run(ShopApplication.class, args);
         System.out.println(OPEN);
-    }
-
-    @Bean
-    ConfigWatcher<Prices> prices(ConfigWatchers watchers) throws InterruptedException {
-        return watchers.watch("prices", Prices.class);
     }
 }

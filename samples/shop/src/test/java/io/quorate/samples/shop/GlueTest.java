@@ -21,17 +21,20 @@ final class GlueTest {
     private static final Pattern IMPORT = Pattern.compile("import io\\.quorate\\.[\\w.]*?(\\w+);");
 
     @Test
-    void lockJobAndConfigurationTakeAtMostFifteenLines() throws IOException {
+    void lockJobAndConfigurationTakeAtMostFiveLines() throws IOException {
         int lines = 0;
         for (String file : List.of("ShopApplication.java", "Checkout.java", "Prices.java")) {
             lines += glue(Files.readAllLines(SOURCES.resolve(file)));
         }
-        assertThat(lines).isBetween(5, 15);
+        assertThat(lines).isBetween(3, 5);
     }
 
     private static int glue(List<String> source) {
         Set<String> words = new HashSet<>();
         source.forEach(line -> IMPORT.matcher(line).results().forEach(found -> words.add(found.group(1))));
+        if (words.isEmpty()) {
+            return (int) source.stream().filter(line -> line.contains("@Bean")).count();
+        }
         Pattern variable = Pattern.compile("\\b(?:" + String.join("|", words) + ")(?:<\\w+>)? (\\w+)\\b");
         source.forEach(line -> variable.matcher(line).results().forEach(found -> words.add(found.group(1))));
         Pattern any = Pattern.compile("@Bean|\\b(?:" + String.join("|", words) + ")\\b");

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.Quorate;
 import io.quorate.breaker.CircuitBreaker;
+import io.quorate.config.ConfigPublisher;
+import io.quorate.config.ConfigUpdate;
 import java.time.Duration;
 import org.apache.curator.test.TestingServer;
 import org.junit.jupiter.api.Test;
@@ -43,6 +45,8 @@ final class SpringCloudTest {
                 assertThat(get(http, uri(one) + "/actuator/serviceregistry")).contains("UP");
                 assertThat(get(balanced, "http://shop/branches")).contains(uri(one));
 
+                changePrices(one, other);
+
                 CircuitBreaker bankOfOther = other.getBean(Quorate.class).circuitBreaker("bank");
                 assertThat(bankOfOther.options().requestVolumeThreshold()).isEqualTo(5);
                 await().atMost(LIMIT).untilAsserted(() -> {
@@ -67,6 +71,17 @@ final class SpringCloudTest {
                 assertThat(get(balanced, "http://shop/branches")).contains(uri(one));
             }
         }
+    }
+
+    private static void changePrices(ApplicationContext one, ApplicationContext other) throws InterruptedException {
+        ConfigPublisher prices = one.getBean(Quorate.class).configPublisher("prices");
+        ConfigUpdate update = ConfigUpdate.create().checkWithin(LIMIT);
+        assertThatThrownBy(() -> prices.publish(update.set("odrer", "12"))).hasMessageContaining("odrer: unknown key");
+        assertThatThrownBy(() -> prices.publish(update.set("order", "0"))).hasMessageContaining("must cost something");
+
+        prices.publish(update.set("order", "12"));
+
+        await().atMost(LIMIT).until(() -> other.getBean(Prices.class).getOrder() == 12);
     }
 
     private static ConfigurableApplicationContext start(TestingServer zooKeeper) {
