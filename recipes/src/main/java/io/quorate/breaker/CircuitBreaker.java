@@ -82,8 +82,13 @@ public interface CircuitBreaker {
         return BreakerRegistry.of(host).get(name, options);
     }
 
-    /** Returns the breakers that a client has created so far, in no particular order. Sends no request. */
+    /**
+     * Returns the breakers that a client has created so far, in no particular order. Sends no request.
+     *
+     * @throws io.quorate.SessionClosedException if the client is closed
+     */
     static List<CircuitBreaker> allOf(RecipeHost host) {
+        host.context().ensureOpen();
         return BreakerRegistry.of(host).all();
     }
 

@@ -24,8 +24,8 @@ import org.springframework.aop.scope.ScopedObject;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.StaticMethodMatcherPointcut;
-import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
@@ -40,7 +40,7 @@ import org.springframework.util.ClassUtils;
  * <p>It has no order, so it runs after the processors that create other proxies, and before the one of
  * {@code @Scheduled}.
  */
-final class AnnotatedMethods implements BeanPostProcessor, ScheduledTaskHolder {
+final class AnnotatedMethods implements SmartInstantiationAwareBeanPostProcessor, ScheduledTaskHolder {
 
     private final ConfigurableListableBeanFactory beans;
     private final Attributes attributes;
@@ -118,6 +118,19 @@ final class AnnotatedMethods implements BeanPostProcessor, ScheduledTaskHolder {
                                 (Method method) -> MethodRules.isGuarded(method)
                                         || MethodRules.has(method, ClusterScheduled.class))
                         : Set.of());
+    }
+
+    /** An early proxy would not be enough: Spring would give the bean itself to schedulers and message listeners. */
+    @Override
+    public Object getEarlyBeanReference(Object bean, String beanName) {
+        for (Method method : of(ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(bean)))) {
+            MethodRules.explain(
+                    method,
+                    () -> MethodRules.refuse(
+                            true,
+                            "a circular reference would get the bean without its proxy; inject the bean with @Lazy"));
+        }
+        return bean;
     }
 
     @Override

@@ -17,7 +17,7 @@ import java.lang.annotation.Target;
  * <p>All attributes may contain placeholders and expressions, which are resolved once. Set one of {@link #cron},
  * {@link #every} and {@link #schedule}; the value {@code -} disables the job. A value out of its range ends the start.
  */
-@Target(ElementType.METHOD)
+@Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)
 @Documented
 public @interface ClusterScheduled {

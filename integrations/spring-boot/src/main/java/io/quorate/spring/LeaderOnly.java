@@ -25,7 +25,7 @@ import java.lang.annotation.Target;
  * <p>If a bean is a {@link io.quorate.leader.LeaderLatch} or {@link io.quorate.leader.LeaderElection} with the same
  * name, that bean alone decides when a term ends. It does not wait for the method.
  */
-@Target(ElementType.METHOD)
+@Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)
 @Documented
 public @interface LeaderOnly {

@@ -3,12 +3,15 @@ package io.quorate.spring;
 import static io.quorate.internal.Printable.printable;
 
 import java.lang.reflect.Method;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
+import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.context.expression.BeanFactoryResolver;
 import org.springframework.core.DefaultParameterNameDiscoverer;
@@ -114,8 +117,7 @@ final class LockName {
         StringBuilder name = new StringBuilder();
         for (Expression part : parts) {
             Object value = part.getValue(context);
-            if (value == null
-                    || ClassUtils.getMethod(value.getClass(), "toString").getDeclaringClass() == Object.class) {
+            if (value == null || hasNoText(value)) {
                 throw new IllegalArgumentException(printable(part.getExpressionString() + " in the lock name of "
                         + method
                         + (value == null ? " is null" : " has no toString(), so equal values would not share a lock")
@@ -124,5 +126,24 @@ final class LockName {
             name.append(value);
         }
         return name.toString();
+    }
+
+    /** Returns whether the text of a value, or of a part of it, depends on the object's identity. */
+    private static boolean hasNoText(@Nullable Object value) {
+        if (value instanceof Collection<?> parts) {
+            return parts.stream().anyMatch(LockName::hasNoText);
+        }
+        return value != null
+                && (ClassUtils.getMethod(value.getClass(), "toString").getDeclaringClass() == Object.class
+                        || (value instanceof Record
+                                && componentsOf(value)
+                                        .anyMatch(part -> hasNoText(part)
+                                                && value.toString().contains(part.toString()))));
+    }
+
+    private static Stream<Object> componentsOf(Object record) {
+        DirectFieldAccessor fields = new DirectFieldAccessor(record);
+        return Stream.of(record.getClass().getRecordComponents())
+                .flatMap(component -> Stream.ofNullable(fields.getPropertyValue(component.getName())));
     }
 }

@@ -22,7 +22,7 @@ import java.lang.annotation.Target;
  *
  * <p>The application does not start if the lock could not cover the method, for example a final or asynchronous one.
  */
-@Target(ElementType.METHOD)
+@Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)
 @Documented
 public @interface Locked {

@@ -11,8 +11,10 @@ import io.quorate.lock.DistributedLock;
 import io.quorate.recipe.RecipeKeys;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +27,10 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.cache.annotation.CachePut;
+import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.Caching;
+import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -66,6 +72,11 @@ final class LockedMethod implements MethodInterceptor {
         Assert.isTrue(
                 !MethodRules.isGuarded(found),
                 "the fallback runs unguarded; name a method without @Locked and @LeaderOnly");
+        for (Class<? extends Annotation> caching : List.of(Cacheable.class, CachePut.class, Caching.class)) {
+            Assert.isTrue(
+                    !MethodRules.has(method, caching) && !AnnotatedElementUtils.hasAnnotation(type, caching),
+                    "the cache would keep the answer of the fallback; catch LockBusyException in the caller instead");
+        }
         return found;
     }
 

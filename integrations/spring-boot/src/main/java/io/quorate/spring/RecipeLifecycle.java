@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.SmartLifecycle;
 
@@ -31,6 +32,8 @@ final class RecipeLifecycle implements SmartLifecycle {
 
     /** How long an interrupted {@link LeaderOnly} method may take to end before another instance leads. */
     private static final Duration LEADER_ONLY_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final Duration ELECTION_POLL = Duration.ofMillis(5);
 
     private final Quorate quorate;
     private final ConfigurableListableBeanFactory beans;
@@ -70,6 +73,7 @@ final class RecipeLifecycle implements SmartLifecycle {
         candidates.forEach(this::start);
         beansOf(ShardOwner.class).forEach(owner -> start(owner::start, owner::closeAsync, owner::close));
         beansOf(ScheduledJob.class).forEach(this::start);
+        Map<LeaderOnlyWork, Candidate> undecided = new HashMap<>();
         methods.markStarted();
         methods.jobs().forEach(job -> start(job.build(quorate, beansOf(ScheduledJob.class))));
         methods.leaderOnly().forEach((name, work) -> {
@@ -79,6 +83,7 @@ final class RecipeLifecycle implements SmartLifecycle {
                     .findFirst();
             if (bean.isPresent()) {
                 bean.get().onElected(work::follow);
+                undecided.put(work, bean.get());
             } else {
                 Candidate election = LeaderElection.builder(name)
                         .asyncTask(work::lead)
@@ -89,7 +94,22 @@ final class RecipeLifecycle implements SmartLifecycle {
                 elections.put(work, election);
             }
         });
+        undecided.putAll(elections);
+        awaitElections(undecided);
         running = true;
+    }
+
+    /** Waits until this instance leads or follows, because {@code @Scheduled} makes its first calls right away. */
+    private void awaitElections(Map<LeaderOnlyWork, Candidate> undecided) {
+        long polls = quorate.context().openSession() == null
+                ? 0
+                : quorate.context().operationTimeout().dividedBy(ELECTION_POLL);
+        for (long poll = 0; poll < polls && !undecided.isEmpty(); poll++) {
+            LockSupport.parkNanos(ELECTION_POLL.toNanos());
+            undecided
+                    .entrySet()
+                    .removeIf(each -> each.getKey().leads() || each.getValue().isWaiting());
+        }
     }
 
     private <T> Collection<T> beansOf(Class<T> type) {

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.asm.ClassReader;
 import org.springframework.asm.ClassVisitor;
 import org.springframework.asm.Handle;
@@ -30,6 +31,7 @@ import org.springframework.util.ReflectionUtils;
 final class SelfCalls extends ClassVisitor {
 
     private final Method guarded;
+    private final Set<String> descriptors = new HashSet<>();
     private final Set<String> ownTypes = new HashSet<>();
 
     /** The methods that have the same guard, so that they and their lambdas need no proxy. */
@@ -40,6 +42,7 @@ final class SelfCalls extends ClassVisitor {
     private SelfCalls(Method guarded) {
         super(SpringAsmInfo.ASM_VERSION);
         this.guarded = guarded;
+        descriptors.add(Type.getMethodDescriptor(guarded));
     }
 
     /** Returns the names of the methods that call a method without its guard. */
@@ -57,7 +60,23 @@ final class SelfCalls extends ClassVisitor {
                     search.covered.add("lambda$" + method.getName() + "$");
                 },
                 search::covers);
+        // A generic base class calls the method by another descriptor.
+        ReflectionUtils.doWithMethods(
+                type,
+                method -> search.descriptors.add(Type.getMethodDescriptor(method)),
+                method -> method.getName().equals(guarded.getName())
+                        && AopUtils.getMostSpecificMethod(method, type).equals(guarded));
         hierarchy.forEach(search::read);
+        // Default methods that the class has not overridden.
+        Stream.of(type.getMethods())
+                .filter(Method::isDefault)
+                .map(Method::getDeclaringClass)
+                .distinct()
+                .filter(each -> !each.getName().startsWith("java."))
+                .forEach(each -> {
+                    search.ownTypes.add(Type.getInternalName(each));
+                    search.read(each);
+                });
         return search.callers;
     }
 
@@ -96,9 +115,7 @@ final class SelfCalls extends ClassVisitor {
     }
 
     private boolean isGuarded(String owner, String name, String descriptor) {
-        return ownTypes.contains(owner)
-                && name.equals(guarded.getName())
-                && descriptor.equals(Type.getMethodDescriptor(guarded));
+        return ownTypes.contains(owner) && name.equals(guarded.getName()) && descriptors.contains(descriptor);
     }
 
     /** Reads the instructions of one method. */

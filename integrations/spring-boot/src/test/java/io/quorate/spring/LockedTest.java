@@ -20,7 +20,7 @@ import org.springframework.boot.test.context.SpringBootTest;
 @SpringBootTest(
         classes = LockedTest.Orders.class,
         webEnvironment = SpringBootTest.WebEnvironment.NONE,
-        properties = {"tenant=acme", "patience=50ms", "quorate.operation-timeout=2s"})
+        properties = {"tenant=acme", "wait=50ms", "quorate.operation-timeout=2s"})
 @AutoConfigureQuorate
 final class LockedTest {
 
@@ -28,7 +28,7 @@ final class LockedTest {
 
     static class Orders {
 
-        @Locked(value = "${tenant}/#{#order.id}", waitTime = "${patience}")
+        @Locked(value = "${tenant}/#{#order.id}", waitTime = "${wait}")
         void pay(Order order, Runnable work) {
             work.run();
         }
@@ -92,6 +92,8 @@ final class LockedTest {
     void valueWithoutATextIsRefused() {
         assertThatThrownBy(() -> orders.pay(new Order(null), () -> {})).hasMessageContaining("is null");
         assertThatThrownBy(() -> orders.pay(new Order(new byte[1]), () -> {})).hasMessageContaining("no toString()");
+        assertThatThrownBy(() -> orders.pay(new Order(List.of(new Order(new Object()))), () -> {}))
+                .hasMessageContaining("no toString()");
     }
 
     @Test

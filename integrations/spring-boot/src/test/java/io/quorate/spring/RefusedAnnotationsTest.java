@@ -2,7 +2,6 @@ package io.quorate.spring;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.quorate.Quorate;
 import io.quorate.job.ScheduledJob;
@@ -18,18 +17,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.cache.annotation.Cacheable;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
@@ -66,6 +68,65 @@ final class RefusedAnnotationsTest {
     static class FinalMethod {
         @LeaderOnly("a")
         final void run() {}
+    }
+
+    abstract static class Template<T> {
+        void runAll(T value) {
+            run(value);
+        }
+
+        abstract void run(T value);
+    }
+
+    @Refused("bypasses the proxy")
+    static class GenericTemplate extends Template<String> {
+        @Override
+        @Locked("a")
+        void run(String value) {}
+    }
+
+    interface Repeating {
+        default void twice() {
+            once();
+            once();
+        }
+
+        void once();
+    }
+
+    @Refused("bypasses the proxy")
+    static class DefaultCaller implements Repeating {
+        @Override
+        @Locked("a")
+        public void once() {}
+    }
+
+    @Refused("the cache would keep")
+    static class CachedFallback {
+        @Cacheable("c")
+        @Locked(value = "a", fallback = "toString")
+        String run() {
+            return "";
+        }
+    }
+
+    @Retention(RetentionPolicy.RUNTIME)
+    @Locked("a")
+    @interface Exclusive {}
+
+    static class Circular {
+        @Autowired
+        @Nullable
+        Circular self;
+
+        @Exclusive
+        void run() {}
+    }
+
+    @Test
+    void circularReferenceEndsTheStart() {
+        assertRefused(
+                application.withAllowCircularReferences(true).withUserConfiguration(Circular.class), "with @Lazy");
     }
 
     @Refused("remove 'private'")
@@ -370,7 +431,9 @@ final class RefusedAnnotationsTest {
     void guardWorksInAnyScopeAndThroughAnInterface(Class<?> bean) {
         application.withUserConfiguration(bean).run(context -> {
             CurrentLease current = context.getBean(CurrentLease.class);
-            await().until(() -> current.leads("a"));
+            assertThat(current.leads("a"))
+                    .as("the only instance leads once it has started")
+                    .isTrue();
             @SuppressWarnings("unchecked")
             Store<String> store = context.getBean(Store.class);
             List<Lease> leases = new ArrayList<>();

@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -57,6 +58,7 @@ final class SampleCalls {
                 Bytes.EMPTY,
                 Limits.class,
                 List.of("sample"),
+                Map.of("sample", "sample"),
                 Path.of("target", "sample"),
                 new IllegalStateException("sample"),
                 new Endpoint("localhost", 1),
