@@ -345,7 +345,9 @@ final class MemberSupervisor extends Host.Supervisor {
         }
         running.forEach(member -> {
             waitForLeader(member);
-            checkConfiguration(member);
+            if (!ready || ticksSinceReport == 0 || !membersOf(member).equals(known.members())) {
+                checkConfiguration(member);
+            }
             publish(member);
             // After the status, so that a caller whose change is complete sees it there.
             changes.update(member);

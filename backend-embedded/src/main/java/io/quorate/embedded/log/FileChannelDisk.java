@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -36,6 +37,7 @@ public final class FileChannelDisk implements Disk {
     private static final long FULL_BYTES = 1 << 20;
 
     private final Path directory;
+    private volatile @Nullable FileStore fileStore;
     private final boolean posix;
 
     private FileChannelDisk(Path directory) {
@@ -167,7 +169,10 @@ public final class FileChannelDisk implements Disk {
 
     @Override
     public long usableSpace() throws IOException {
-        return Files.getFileStore(directory).getUsableSpace();
+        // Finding the file store reads the system's table of mounts.
+        FileStore known = fileStore == null ? Files.getFileStore(directory) : fileStore;
+        fileStore = known;
+        return known.getUsableSpace();
     }
 
     @Override

@@ -19,7 +19,8 @@ final class DiskWatch {
 
     private static final Logger log = EscapingLogger.of(DiskWatch.class);
     private static final int STALL_FACTOR = 3;
-    static final long MEASURE_MILLIS = 250;
+    private static final long MEASURE_MILLIS = 250;
+    private static final long IDLE_MEASURE_MILLIS = 1_000;
     private static final long MEASURE_NANOS = TimeUnit.MILLISECONDS.toNanos(MEASURE_MILLIS);
     private static final long REMEMBER_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -101,6 +102,11 @@ final class DiskWatch {
                     TimeUnit.NANOSECONDS.toMillis(limitNanos),
                     TimeUnit.NANOSECONDS.toMillis(STALL_FACTOR * limitNanos));
         }
+    }
+
+    /** Returns how long the storage's thread may wait for a task before it measures the free space again. */
+    long pauseMillis() {
+        return full || space.isLow() ? MEASURE_MILLIS : IDLE_MEASURE_MILLIS;
     }
 
     /** Measures the free space, if that was not done just now. Returns whether it did. */

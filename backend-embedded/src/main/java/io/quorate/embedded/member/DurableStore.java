@@ -453,6 +453,11 @@ final class DurableStore implements MemberStore {
         }
     }
 
+    /** Returns how long the runner may wait for a task before it calls {@link #perform}. */
+    long pauseMillis() {
+        return watch.pauseMillis();
+    }
+
     boolean hasEnded() {
         return closed;
     }

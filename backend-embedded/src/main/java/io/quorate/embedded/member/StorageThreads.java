@@ -40,7 +40,7 @@ final class StorageThreads implements DurableStore.Runner {
     private void run(DurableStore opened) {
         while (!opened.hasEnded()) {
             try {
-                opened.take(DiskWatch.MEASURE_MILLIS);
+                opened.take(opened.pauseMillis());
                 opened.perform();
                 if (promised) {
                     promised = false;

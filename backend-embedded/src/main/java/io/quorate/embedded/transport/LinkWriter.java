@@ -266,6 +266,7 @@ final class LinkWriter {
      * Waits until this thread should write a message or a keep-alive. Returns {@code false} when the connection ends.
      */
     private boolean awaitTurn() throws IOException, InterruptedException {
+        long framesBefore = writer.framesWritten();
         boolean idle;
         synchronized (this) {
             long pause = Math.max(1, silenceNanos / 4);
@@ -281,7 +282,8 @@ final class LinkWriter {
             }
             writing = true;
         }
-        if (idle) {
+        // A message that another thread has written meanwhile was a sign of life, too.
+        if (idle && writer.framesWritten() == framesBefore) {
             writer.keepAlive();
         }
         return true;

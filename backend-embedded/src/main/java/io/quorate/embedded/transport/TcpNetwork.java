@@ -40,6 +40,7 @@ public final class TcpNetwork implements Network, Closeable {
 
     private static final int BACKLOG = 128;
     private static final int SWEEP_MILLIS = 100;
+    private static final int MAX_SWEEP_MILLIS = 1_000;
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final int SILENCES_PER_CERTIFICATE_CHECK = 3;
     private static final long CLOSE_MILLIS = 2_000;
@@ -64,6 +65,7 @@ public final class TcpNetwork implements Network, Closeable {
     private long nextNameCheck;
     private long nextAddressCheck;
     private long lastSweep;
+    private int sweepMillis = SWEEP_MILLIS;
     /** Set while this member decides whether to begin a new cluster. */
     private volatile @Nullable ClusterStart start;
 
@@ -113,7 +115,7 @@ public final class TcpNetwork implements Network, Closeable {
         try {
             socket.setReuseAddress(true);
             socket.bind(settings.bind().toBind(), BACKLOG);
-            socket.setSoTimeout(SWEEP_MILLIS);
+
             threads.start("accept", () -> acceptAll(socket));
             accepting = true;
         } catch (IllegalStateException e) {
@@ -215,6 +217,8 @@ public final class TcpNetwork implements Network, Closeable {
     private void acceptAll(ServerSocket socket) {
         while (!closed) {
             try {
+                sweepMillis = nextSweepMillis();
+                socket.setSoTimeout(sweepMillis);
                 accepted(socket.accept());
             } catch (SocketTimeoutException e) {
                 // Check the time limits below.
@@ -223,6 +227,17 @@ public final class TcpNetwork implements Network, Closeable {
             }
             sweep();
         }
+    }
+
+    /** While all members are connected, a sweep only has to find a connection that has been silent for seconds. */
+    private int nextSweepMillis() {
+        for (int member : settings.members().all().keySet()) {
+            if (member != settings.member() && !isConnected(member)) {
+                return SWEEP_MILLIS;
+            }
+        }
+        return (int) Math.max(
+                SWEEP_MILLIS, Math.min(MAX_SWEEP_MILLIS, settings.silence().toMillis() / 8));
     }
 
     private void onAcceptFailure(Throwable e) {
@@ -272,7 +287,7 @@ public final class TcpNetwork implements Network, Closeable {
      */
     private void closeSilent() {
         long now = settings.now();
-        long nanos = Math.min(now - lastSweep, TimeUnit.MILLISECONDS.toNanos(2 * SWEEP_MILLIS));
+        long nanos = Math.min(now - lastSweep, TimeUnit.MILLISECONDS.toNanos(2L * sweepMillis));
         lastSweep = now;
         TcpTransport present = transport;
         if (present != null) {

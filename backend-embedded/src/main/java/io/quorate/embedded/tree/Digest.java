@@ -107,17 +107,25 @@ final class Digest {
 
     /** Returns the hash of a session and of its answers. */
     static long session(SessionRecord session) {
-        long sum = mix(session.id * K0
+        long sum = withoutAnswers(session);
+        for (long operation = session.acknowledged() + 1; operation <= session.lastOperation(); operation++) {
+            sum += answer(session, operation);
+        }
+        return sum;
+    }
+
+    static long withoutAnswers(SessionRecord session) {
+        return mix(session.id * K0
                 + session.opening.timeoutMillis() * K1
                 + session.opening.timeMillis() * K2
                 + session.lastOperation() * K3
                 + session.acknowledged() * K4
                 + session.identityHash);
-        for (long operation = session.acknowledged() + 1; operation <= session.lastOperation(); operation++) {
-            long result = AnswerCodec.hash(session.result(operation));
-            sum += mix(session.id * K6 + operation * K7 + session.index(operation) * K8 + result * K9);
-        }
-        return sum;
+    }
+
+    static long answer(SessionRecord session, long operation) {
+        long result = AnswerCodec.hash(session.result(operation));
+        return mix(session.id * K6 + operation * K7 + session.index(operation) * K8 + result * K9);
     }
 
     /** Returns the hash of what the log says about an ensemble, 0 if it has changed nothing. */

@@ -20,11 +20,8 @@ final class SessionRecord {
 
     long ephemeralPathBytes;
 
-    /** This session's part of the table's sum, unless it is {@link #unsummed}. */
-    long summed;
-
-    /** Whether the table's sum lacks this session, see {@link SessionTable}. */
-    boolean unsummed;
+    /** The sum of the hashes of the stored answers. */
+    private long answersHash;
 
     /** The number of the last snapshot that contains this session. */
     int snapshot;
@@ -43,6 +40,11 @@ final class SessionRecord {
         this.identityHash = Digest.identity(opening.password(), opening.ownerName());
         this.acknowledged = acknowledged;
         this.lastOperation = acknowledged;
+    }
+
+    /** Returns the same as {@link Digest#session}, without a pass over the answers. */
+    long hash() {
+        return Digest.withoutAnswers(this) + answersHash;
     }
 
     long acknowledged() {
@@ -79,11 +81,13 @@ final class SessionRecord {
         int slot = slot(++lastOperation, indexes.length);
         indexes[slot] = index;
         results[slot] = result instanceof Result.Done ? null : result;
+        answersHash += Digest.answer(this, lastOperation);
     }
 
     /** Forgets the answers up to an operation. */
     void acknowledge(long operation) {
         while (acknowledged < operation) {
+            answersHash -= Digest.answer(this, acknowledged + 1);
             results[slot(++acknowledged, indexes.length)] = null;
         }
     }

@@ -1,18 +1,11 @@
 package io.quorate.embedded.tree;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * All sessions with their digest.
- *
- * <p>As in {@link ZnodeTree}, a changed session leaves the sum, and is hashed again when a caller asks for the digest,
- * or when enough changed sessions have accumulated.
- */
+/** All sessions with their digest. */
 final class SessionTable {
 
     private final Map<Long, SessionRecord> sessions = new LinkedHashMap<>();
@@ -21,18 +14,10 @@ final class SessionTable {
     @Nullable
     SnapshotWriter snapshot;
 
-    private final List<SessionRecord> unsummed = new ArrayList<>();
     private long sum;
 
     long digest() {
-        for (SessionRecord session : unsummed) {
-            if (session.unsummed) {
-                session.unsummed = false;
-                session.summed = Digest.session(session);
-                sum += session.summed;
-            }
-        }
-        unsummed.clear();
+
         return sum;
     }
 
@@ -40,14 +25,7 @@ final class SessionTable {
         if (snapshot != null) {
             snapshot.beforeChange(session);
         }
-        if (!session.unsummed) {
-            sum -= session.summed;
-            if (unsummed.size() == ZnodeTree.MAX_UNSUMMED) {
-                digest();
-            }
-            session.unsummed = true;
-            unsummed.add(session);
-        }
+        sum -= session.hash();
     }
 
     Collection<SessionRecord> all() {
@@ -72,12 +50,15 @@ final class SessionTable {
         if (sessions.putIfAbsent(session.id, session) != null) {
             throw new IllegalStateException("session " + session.id + " exists: this member's state has diverged");
         }
-        beforeChange(session);
+        if (snapshot != null) {
+            snapshot.beforeChange(session);
+        }
+        sum += session.hash();
     }
 
     void remove(SessionRecord session) {
         beforeChange(session);
-        session.unsummed = false;
+
         sessions.remove(session.id);
     }
 
@@ -90,5 +71,6 @@ final class SessionTable {
         beforeChange(session);
         session.addAnswer(index, result);
         session.acknowledge(acknowledged);
+        sum += session.hash();
     }
 }

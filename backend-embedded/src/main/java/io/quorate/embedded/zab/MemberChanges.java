@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class MemberChanges {
 
     private final ZabPeer peer;
+    private final MemberList initial;
     private final Learners learners;
     private final LeaderLog log;
 
@@ -30,12 +31,14 @@ final class MemberChanges {
 
     MemberChanges(ZabPeer peer, Learners learners, LeaderLog log) {
         this.peer = peer;
+        this.initial = MemberList.of(peer.config.members());
         this.learners = learners;
         this.log = log;
     }
 
     private MemberList members() {
-        return log.roster().members(peer.config.members());
+        MemberList logged = log.roster().members();
+        return logged.members().isEmpty() ? initial : logged;
     }
 
     /**
