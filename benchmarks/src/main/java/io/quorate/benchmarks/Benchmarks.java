@@ -19,13 +19,15 @@ import java.util.stream.Collectors;
  * Measures Quorate and its peers, and writes the figures into the page.
  *
  * <p>Arguments are names of rows and of subjects; without them all are measured and the page is written.
- * {@code --rounds=N}, {@code --warm-up=PERCENT} and {@code --seconds=N} change how long it takes.
+ * {@code --rounds=N}, {@code --warm-up=PERCENT} and {@code --seconds=N} change how long it takes. {@code short}
+ * measures only the first table of the page, in one round.
  *
  * <p>The speed of a shared machine changes from minute to minute. So the subjects of a section all start and warm up
  * first, and then take short turns. While one runs a load, the others are idle.
  */
 public final class Benchmarks {
 
+    private static final String SHORT = "short";
     private static final Path PAGE = Path.of("docs", "benchmarks.md");
     private static final Path CHART = Path.of("docs", "benchmarks.svg");
 
@@ -44,11 +46,15 @@ public final class Benchmarks {
 
     private final Results results = new Results();
     private final List<String> names = new ArrayList<>();
-    private int rounds = 5;
+    private final boolean isShort;
+    private int rounds;
     private double warmUp = 1;
     private double seconds = 2;
 
     private Benchmarks(String... args) {
+        isShort = List.of(args).contains(SHORT)
+                || Section.EVERYDAY.rows().stream().map(Row::id).anyMatch(List.of(args)::contains);
+        rounds = isShort ? 1 : 5;
         for (String arg : args) {
             double value = arg.startsWith("--") ? Double.parseDouble(arg.substring(arg.indexOf('=') + 1)) : 0;
             if (arg.startsWith("--rounds=")) {
@@ -57,7 +63,7 @@ public final class Benchmarks {
                 warmUp = value / 100;
             } else if (arg.startsWith("--seconds=")) {
                 seconds = value;
-            } else {
+            } else if (!arg.equals(SHORT)) {
                 names.add(arg);
             }
         }
@@ -73,7 +79,39 @@ public final class Benchmarks {
 
     /** Measures, prints, and writes the page. */
     public static void main(String[] args) throws Exception {
-        new Benchmarks(args).run(String.join(" ", args));
+        Benchmarks benchmarks = new Benchmarks(args);
+        if (benchmarks.isShort) {
+            benchmarks.runShort(String.join(" ", args));
+        } else {
+            benchmarks.run(String.join(" ", args));
+        }
+    }
+
+    private void runShort(String arguments) throws IOException, InterruptedException {
+        long begin = System.nanoTime();
+        for (int round = 1; round <= rounds; round++) {
+            for (Subject subject : Section.EVERYDAY.subjects()) {
+                measureInOrder(subject, wanted(Section.EVERYDAY, subject), round);
+            }
+        }
+        Processes.deleteFiles();
+        List<String> lines = new ArrayList<>(List.of(heading(arguments, begin), ""));
+        lines.addAll(new Report(results).everyday());
+        lines.forEach(System.out::println);
+        if (names.isEmpty()) {
+            new Page(PAGE).replace("everyday", lines);
+        }
+    }
+
+    /** Makes no pause between the rows, in which the compiler would catch up. */
+    private void measureInOrder(Subject subject, List<Row> rows, int round) throws IOException, InterruptedException {
+        if (!rows.isEmpty()) {
+            Processes.deleteFiles();
+            try (WorkerProcess worker = start(subject, rows)) {
+                rows.forEach(row -> measureNow(worker, row, round));
+                worker.finish();
+            }
+        }
     }
 
     private void run(String arguments) throws IOException, InterruptedException {
@@ -86,21 +124,7 @@ public final class Benchmarks {
             }
         }
         Processes.deleteFiles();
-        long minutes = TimeUnit.NANOSECONDS.toMinutes(System.nanoTime() - begin);
-        List<String> summary = new ArrayList<>(List.of(
-                String.format(
-                        Locale.ROOT,
-                        "`%s` on %s, in %d minutes: %s. %s %s, %d processors, %s %s.",
-                        (".ci/bench " + arguments).strip(),
-                        LocalDate.now(ZoneOffset.UTC),
-                        minutes,
-                        rounds == 1 ? "one round" : "medians of " + rounds + " rounds",
-                        System.getProperty("java.vm.name"),
-                        System.getProperty("java.vm.version"),
-                        Runtime.getRuntime().availableProcessors(),
-                        System.getProperty("os.name"),
-                        System.getProperty("os.arch")),
-                ""));
+        List<String> summary = new ArrayList<>(List.of(heading(arguments, begin), ""));
         Report report = new Report(results);
         summary.addAll(report.summary());
         summary.addAll(List.of(
@@ -117,6 +141,22 @@ public final class Benchmarks {
             page.replace("details", details);
             Files.write(CHART, Chart.of(results));
         }
+    }
+
+    private String heading(String arguments, long begin) {
+        long minutes = TimeUnit.NANOSECONDS.toMinutes(System.nanoTime() - begin);
+        return String.format(
+                Locale.ROOT,
+                "`%s` on %s, in %d minutes: %s. %s %s, %d processors, %s %s.",
+                (".ci/bench " + arguments).strip(),
+                LocalDate.now(ZoneOffset.UTC),
+                minutes,
+                rounds == 1 ? "one round" : "medians of " + rounds + " rounds",
+                System.getProperty("java.vm.name"),
+                System.getProperty("java.vm.version"),
+                Runtime.getRuntime().availableProcessors(),
+                System.getProperty("os.name"),
+                System.getProperty("os.arch"));
     }
 
     private void measureInFreshProcesses(Section section) throws IOException, InterruptedException {
@@ -180,6 +220,10 @@ public final class Benchmarks {
 
     private void measure(WorkerProcess worker, Row row, int round) throws InterruptedException {
         Processes.awaitIdle();
+        measureNow(worker, row, round);
+    }
+
+    private void measureNow(WorkerProcess worker, Row row, int round) {
         worker.measure(row, row.isGrowth() ? GROWTH_FACTOR * seconds : seconds).ifPresent(figure -> {
             results.add(worker.subject, row, figure);
             System.out.printf(

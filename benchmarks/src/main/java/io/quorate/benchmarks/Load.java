@@ -18,6 +18,10 @@ import org.HdrHistogram.ConcurrentHistogram;
 final class Load {
 
     private static final int DIGITS = 3;
+    private static final int EVERYDAY_LOCKS = 200;
+    private static final long EVERYDAY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final int SETTLE_SECONDS = 3;
+    private static final int IDLE_SECONDS = 20;
     private static final long REPEAT_MILLIS = 100;
     private static final long WATCHED_NANOS = TimeUnit.SECONDS.toNanos(3);
 
@@ -41,6 +45,31 @@ final class Load {
 
     private Load(double seconds) {
         end = begin + (long) (seconds * 1e9);
+    }
+
+    /** Takes 20 locks with new names a second, and returns the median time until the caller holds one. */
+    static Figure everyday(Client client) throws Exception {
+        Load load = new Load(0);
+        for (int i = 0; i < EVERYDAY_LOCKS; i++) {
+            String name = "orders-" + i;
+            long since = System.nanoTime();
+            boolean unused = client.lock(name, () -> {
+                        load.nanos.recordValue(System.nanoTime() - since);
+                        return true;
+                    })
+                    .run();
+            TimeUnit.NANOSECONDS.sleep(since + EVERYDAY_NANOS - System.nanoTime());
+        }
+        Figure all = load.figure();
+        return new Figure(all.median(), all.median(), all.high(), all.cpuMicros());
+    }
+
+    /** Returns the CPU time of all processes while nothing happens, in milliseconds a second. */
+    static Figure idle() throws InterruptedException {
+        TimeUnit.SECONDS.sleep(SETTLE_SECONDS);
+        long before = Processes.cpuNanos();
+        TimeUnit.SECONDS.sleep(IDLE_SECONDS);
+        return Figure.of((Processes.cpuNanos() - before) / 1e6 / IDLE_SECONDS);
     }
 
     /** Several threads repeat an operation each. */

@@ -46,14 +46,7 @@ public final class PostgresLocks {
 
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
 
-    // PostgreSQL's defaults, where the server for tests differs from them.
-    private final PostgresServer server = PostgresServer.start(
-            "fsync = on",
-            "shared_buffers = 128MB",
-            "wal_writer_delay = 200ms",
-            "max_wal_size = 1GB",
-            "min_wal_size = 80MB",
-            "max_connections = 300");
+    private final PostgresServer server = PostgresService.startServer();
 
     private PostgresLocks() {}
 

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The tables of the page. */
 final class Report {
@@ -41,6 +42,23 @@ final class Report {
             lines.add(line);
         }
         return Table.of(heading, lines);
+    }
+
+    /** Returns the table of the short run. */
+    List<String> everyday() {
+        List<Subject> subjects = Section.EVERYDAY.subjects();
+        List<List<String>> cells = Section.EVERYDAY.rows().stream()
+                .map(row -> Stream.concat(
+                                Stream.of(row.title() + ", " + row.unit()),
+                                subjects.stream().map(subject -> cell(subject, row)))
+                        .toList())
+                .toList();
+        List<String> lines = new ArrayList<>(Table.of(
+                Stream.concat(Stream.of(""), subjects.stream().map(Subject::label))
+                        .toList(),
+                cells));
+        results.failures().forEach(failure -> lines.addAll(List.of("", "Not measured: " + failure)));
+        return lines;
     }
 
     private String cell(Subject subject, Row row) {

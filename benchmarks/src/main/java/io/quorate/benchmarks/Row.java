@@ -4,6 +4,12 @@ import java.util.Locale;
 
 /** A quantity that is measured. */
 enum Row {
+    EVERYDAY("fresh JVM, 20 new lock names a second, handle and acquire", "ms"),
+    IDLE("CPU time of the idle service and one client", "ms a second"),
+    LOAD_START("first 10 s of load, 8 threads", "cycles/s"),
+    LOAD_MIDDLE("next 20 s, 8 threads", "cycles/s"),
+    LOADED_8("next 15 s, 8 threads", "cycles/s"),
+    LOADED_64("next 15 s, 64 threads", "cycles/s"),
     LOCK_1("own lock each, 1 thread", "cycles/s"),
     LOCK_8("own lock each, 8 threads", "cycles/s"),
     LOCK_64("own lock each, 64 threads", "cycles/s"),

@@ -34,6 +34,21 @@ import java.util.Set;
  */
 record Section(String title, String note, int warmUpSeconds, List<Subject> subjects, Set<Row> rows) {
 
+    /** The short run. Fresh processes measure these rows one after the other. */
+    static final Section EVERYDAY = new Section(
+            "As an application sees it",
+            "",
+            0,
+            List.of(
+                    QUORATE_NO_DISK,
+                    HAZELCAST,
+                    QUORATE,
+                    ZOOKEEPER,
+                    QUORATE_ON_ZOOKEEPER,
+                    Subject.QUORATE_ON_POSTGRES,
+                    Subject.SHEDLOCK),
+            EnumSet.range(Row.EVERYDAY, Row.LOADED_64));
+
     static final List<Section> ALL = List.of(
             new Section(
                     "Three durable members over TCP",

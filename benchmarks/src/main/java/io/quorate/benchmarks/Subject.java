@@ -14,6 +14,8 @@ enum Subject {
     BARE_LOG("bare messages and a log"),
     QUORATE_ON_ZOOKEEPER("Quorate on ZooKeeper"),
     CURATOR("Curator"),
+    QUORATE_ON_POSTGRES("Quorate on PostgreSQL"),
+    SHEDLOCK("ShedLock"),
     QUORATE_ON_FAR_ZOOKEEPER("Quorate on ZooKeeper, 1 ms away"),
     FAR_CURATOR("Curator, 1 ms away"),
     QUORATE_IN_PROCESS("Quorate in the test's process"),
@@ -41,6 +43,9 @@ enum Subject {
     boolean has(Row row) {
         return switch (this) {
             case RATIS -> !row.isLock();
+            case QUORATE_ON_POSTGRES, SHEDLOCK -> !row.isRate();
+            case QUORATE_ON_ZOOKEEPER ->
+                !row.isRate() || !Section.EVERYDAY.rows().contains(row);
             case BARE_MESSAGES, BARE_LOG -> row.unit().equals("cycles/s") || row == Row.WRITE;
             default -> true;
         };
@@ -60,6 +65,8 @@ enum Subject {
             case QUORATE_ON_ZOOKEEPER -> new ZooKeeperServers(false, false);
             case FAR_CURATOR -> new ZooKeeperServers(true, true);
             case QUORATE_ON_FAR_ZOOKEEPER -> new ZooKeeperServers(false, true);
+            case QUORATE_ON_POSTGRES -> new PostgresService(PostgresSubject.QUORATE);
+            case SHEDLOCK -> new PostgresService(PostgresSubject.SHEDLOCK);
             case ETCD -> new EtcdServers();
             case RATIS -> new RatisPeers();
             case HAZELCAST -> HazelcastMembers.inProcesses();

@@ -55,6 +55,10 @@ final class Worker {
             e.printStackTrace();
             System.out.println(FAILED + e.getMessage());
         } finally {
+            if (worker.service instanceof PostgresService postgres) {
+                // Its files are outside of the directory of the run.
+                postgres.close();
+            }
             ProcessHandle.current().children().forEach(Processes::kill);
             // Some libraries leave threads behind.
             System.exit(0);
@@ -63,6 +67,15 @@ final class Worker {
 
     private Figure measure(Row row, double seconds) throws Exception {
         return switch (row) {
+            case EVERYDAY -> Load.everyday(client(0));
+            case IDLE -> {
+                Client unused = client(0);
+                yield Load.idle();
+            }
+            case LOAD_START -> locks(8, 10);
+            case LOAD_MIDDLE -> locks(8, 20);
+            case LOADED_8 -> locks(8, 15);
+            case LOADED_64 -> locks(64, 15);
             case LOCK_1 -> locks(1, seconds);
             case LOCK_8 -> locks(8, seconds);
             case LOCK_64 -> locks(64, seconds);

@@ -80,6 +80,12 @@ final class WorkerProcess implements AutoCloseable {
         throw new IOException("the process has ended");
     }
 
+    /** Lets the worker end by itself, so that it deletes its temporary files. */
+    void finish() throws IOException, InterruptedException {
+        process.outputWriter().close();
+        process.waitFor(WAIT_LIMIT_SECONDS, TimeUnit.SECONDS);
+    }
+
     /** Kills the worker and its members, and waits for their end. */
     @Override
     public void close() {
