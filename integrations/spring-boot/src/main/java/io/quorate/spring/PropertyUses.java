@@ -159,7 +159,7 @@ final class PropertyUses {
                     type,
                     method -> addMethod(method, isNeeded),
                     ReflectionUtils.USER_DECLARED_METHODS.and(method -> !method.isAnnotationPresent(Bean.class)));
-        } catch (IllegalStateException | LinkageError e) {
+        } catch (IllegalStateException | IllegalArgumentException | TypeNotPresentException | LinkageError e) {
             // The class refers to an optional library that is absent.
         }
     }
