@@ -145,8 +145,10 @@ record JobRecord(
 
     /** Lets no due time run up to the end of a pause. */
     JobRecord resumed(Instant instant) {
+        // Before the first cursor, only decidedUntil shows where the skipped due times begin.
+        Instant decided = cursors.isEmpty() && runs.isEmpty() ? decidedUntil : instant;
         return new JobRecord(
-                instant, nextDueAt, overdue, requestedAt, pause, runs, cursors, Optional.of(instant), schedule);
+                decided, nextDueAt, overdue, requestedAt, pause, runs, cursors, Optional.of(instant), schedule);
     }
 
     /** Adds the newest run. */

@@ -27,6 +27,7 @@ class RecipeSimulationTest {
     @ValueSource(
             longs = {
                 69,
+                148,
                 758,
                 36817,
                 76481,
