@@ -24,7 +24,7 @@ final class ZnodeTree {
      * The largest number of nodes outside the sum. It is so small that they are still in the processor's cache when
      * they are hashed.
      */
-    static final int MAX_UNSUMMED = 64;
+    private static final int MAX_UNSUMMED = 64;
 
     final Znode root = new Znode(null, "", NodeKind.PERSISTENT);
 

@@ -33,6 +33,7 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
 
 /**
  * Puts the configurations that {@code spring.config.import} names into the environment, and keeps them up to date.
@@ -171,7 +172,7 @@ final class ConfigImports
 
     /** Replaces all properties of an import in one step, and returns the names of those that have changed. */
     private Set<String> replace(ImportCodec codec, Map<String, String> properties) {
-        RecordingSource after = codec.source(properties);
+        MapPropertySource after = codec.source(properties);
         Map<String, String> before = propertiesOf(codec);
         environment.getPropertySources().replace(after.getName(), after);
         return differences(before, properties);

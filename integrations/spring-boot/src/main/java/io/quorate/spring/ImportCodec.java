@@ -16,6 +16,7 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.core.env.AbstractEnvironment;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 
@@ -52,8 +53,8 @@ final class ImportCodec implements ConfigCodec<Map<String, String>> {
     }
 
     /** Returns the property source of this import. */
-    RecordingSource source(Map<String, String> properties) {
-        return new RecordingSource(location.toString(), properties, ConcurrentHashMap.newKeySet());
+    MapPropertySource source(Map<String, String> properties) {
+        return new MapPropertySource(location.toString(), Collections.unmodifiableMap(properties));
     }
 
     /** Returns an empty source that sees the application's lookups. A tool that lists all properties finds no name. */
@@ -152,7 +153,8 @@ final class ImportCodec implements ConfigCodec<Map<String, String>> {
         private ConfigurableEnvironment copyWith(RecordingSource first) {
             MutablePropertySources sources = new MutablePropertySources();
             for (PropertySource<?> source : environment.getPropertySources()) {
-                if (source instanceof RecordingSource imported) {
+                if (source.getName().startsWith(ImportLocation.SCHEME)
+                        && source instanceof MapPropertySource imported) {
                     boolean isOwn = source.getName().equals(candidate.getName());
                     (isOwn ? present : ofOthers)
                             .addAll(RecordingSource.canonical(

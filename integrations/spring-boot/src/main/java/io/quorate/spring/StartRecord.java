@@ -71,8 +71,8 @@ final class StartRecord {
                                         .to()
                                         .entries());
                 log.error(
-                        "The last start with revision {} of '{}' failed, so this one creates its beans with revision {}."
-                                + " Look for the cause, and roll back if it is a value",
+                        "The last start with revision {} of '{}' failed, so this one creates its beans with"
+                                + " revision {}. Look for the cause, and roll back if it is a value",
                         failed,
                         name,
                         worked);
