@@ -143,7 +143,7 @@
     <dependency>
       <groupId>io.github.resilience4j</groupId>
       <artifactId>resilience4j-circuitbreaker</artifactId>
-      <version>2.2.0</version>
+      <version>2.4.0</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
