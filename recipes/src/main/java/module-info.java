@@ -19,7 +19,7 @@ module io.quorate.recipes {
     exports io.quorate.spi.kit;
     exports io.quorate.internal to
             io.quorate.backend.embedded,
-            io.quorate.backend.remote,
+            io.quorate.contracts,
             io.quorate.testing,
             io.quorate.inspector,
             io.quorate.spring;

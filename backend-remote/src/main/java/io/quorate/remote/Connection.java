@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.primitives.Ints;
 import com.google.common.util.concurrent.Uninterruptibles;
-import io.quorate.internal.EscapingLogger;
+import io.quorate.spi.kit.BackendText;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -33,7 +33,7 @@ import org.slf4j.Logger;
  */
 final class Connection {
 
-    private static final Logger log = EscapingLogger.of(Connection.class);
+    private static final Logger log = BackendText.logger(Connection.class);
 
     /**
      * The largest reply that the client accepts. ZooKeeper's default of 1 MiB is meant for single nodes. Reads of many

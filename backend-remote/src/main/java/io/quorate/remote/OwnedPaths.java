@@ -2,7 +2,7 @@ package io.quorate.remote;
 
 import io.quorate.BackendUnavailableException;
 import io.quorate.QuorateException;
-import io.quorate.internal.EscapingLogger;
+import io.quorate.spi.kit.BackendText;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.apache.zookeeper.KeeperException.Code;
@@ -20,7 +20,7 @@ import org.slf4j.Logger;
  */
 final class OwnedPaths {
 
-    private static final Logger log = EscapingLogger.of(OwnedPaths.class);
+    private static final Logger log = BackendText.logger(OwnedPaths.class);
 
     private final Dispatcher dispatcher;
     private final Requests requests;

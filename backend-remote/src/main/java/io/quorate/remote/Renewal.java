@@ -2,8 +2,8 @@ package io.quorate.remote;
 
 import io.quorate.QuorateException;
 import io.quorate.Subscription;
-import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.Ticker;
+import io.quorate.spi.kit.BackendText;
 import io.quorate.spi.kit.Proofs;
 import io.quorate.spi.kit.SessionEventLoop;
 import java.time.Duration;
@@ -46,7 +46,7 @@ import org.slf4j.Logger;
  */
 final class Renewal {
 
-    private static final Logger log = EscapingLogger.of(Renewal.class);
+    private static final Logger log = BackendText.logger(Renewal.class);
 
     private static final byte[] NO_DATA = new byte[0];
 

@@ -2,8 +2,8 @@ package io.quorate.remote;
 
 import com.google.common.io.ByteStreams;
 import com.google.common.io.CountingOutputStream;
-import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.Ticker;
+import io.quorate.spi.kit.BackendText;
 import io.quorate.spi.kit.SessionEventLoop;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -31,7 +31,7 @@ final class RequestLimit {
     /** The code for a request that is too large. Neither ZooKeeper's servers nor its Java client use it. */
     static final Code TOO_LARGE = Code.OPERATIONTIMEOUT;
 
-    private static final Logger log = EscapingLogger.of(RequestLimit.class);
+    private static final Logger log = BackendText.logger(RequestLimit.class);
 
     /** The size up to which a request is never tested. A server that refuses it could hardly open a session. */
     private static final int SMALL_BYTES = 4096;

@@ -2,10 +2,10 @@ package io.quorate.remote;
 
 import io.quorate.Key;
 import io.quorate.QuorateException;
-import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
 import io.quorate.spi.WatchListener;
+import io.quorate.spi.kit.BackendText;
 import java.util.List;
 import org.apache.zookeeper.KeeperException.Code;
 import org.slf4j.Logger;
@@ -16,7 +16,7 @@ import org.slf4j.Logger;
  */
 abstract class ServedWatch extends PendingOperation implements ServerWatches.Target, Watch {
 
-    private static final Logger log = EscapingLogger.of(ServedWatch.class);
+    private static final Logger log = BackendText.logger(ServedWatch.class);
 
     final SessionContext context;
     final String path;

@@ -4,10 +4,10 @@ import com.google.common.net.HostAndPort;
 import com.google.common.primitives.Doubles;
 import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
-import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.BackendView.Member;
 import io.quorate.spi.BackendView.Role;
+import io.quorate.spi.kit.BackendText;
 import io.quorate.spi.kit.ViewText;
 import java.io.IOException;
 import java.time.Duration;
@@ -31,7 +31,7 @@ import org.slf4j.Logger;
  */
 record ServerStatus(Member member, OptionalLong zxid, String answer) {
 
-    private static final Logger log = EscapingLogger.of(ServerStatus.class);
+    private static final Logger log = BackendText.logger(ServerStatus.class);
 
     /** Asks one server and waits for the answer. */
     static ServerStatus ask(HostAndPort server, ZKClientConfig client, Duration timeout) {

@@ -1,6 +1,6 @@
 package io.quorate.remote;
 
-import io.quorate.internal.EscapingLogger;
+import io.quorate.spi.kit.BackendText;
 import io.quorate.spi.kit.SessionEventLoop;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -31,7 +31,7 @@ import org.slf4j.Logger;
  */
 final class ServerWatches implements Watcher {
 
-    private static final Logger log = EscapingLogger.of(ServerWatches.class);
+    private static final Logger log = BackendText.logger(ServerWatches.class);
 
     /** Receives the changes of a node. */
     interface Target {

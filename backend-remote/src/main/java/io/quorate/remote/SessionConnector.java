@@ -6,10 +6,10 @@ import io.quorate.BackendUnavailableException;
 import io.quorate.QuorateException;
 import io.quorate.SessionId;
 import io.quorate.Subscription;
-import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.Capabilities;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
+import io.quorate.spi.kit.BackendText;
 import io.quorate.spi.kit.OperationFuture;
 import io.quorate.spi.kit.SessionEventLoop;
 import java.time.Duration;
@@ -36,7 +36,7 @@ import org.slf4j.Logger;
  */
 final class SessionConnector implements Watcher {
 
-    private static final Logger log = EscapingLogger.of(SessionConnector.class);
+    private static final Logger log = BackendText.logger(SessionConnector.class);
 
     private static final byte[] NO_DATA = new byte[0];
 

@@ -1,7 +1,7 @@
 package io.quorate.remote;
 
 import io.quorate.QuorateException;
-import io.quorate.internal.EscapingLogger;
+import io.quorate.spi.kit.BackendText;
 import io.quorate.spi.kit.OperationFuture;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 /** Removes a ticket, and repeats that until it is confirmed or the session has ended. */
 final class TicketRemoval extends PendingOperation {
 
-    private static final Logger log = EscapingLogger.of(TicketRemoval.class);
+    private static final Logger log = BackendText.logger(TicketRemoval.class);
 
     private static final Duration PAUSE = Duration.ofSeconds(1);
 

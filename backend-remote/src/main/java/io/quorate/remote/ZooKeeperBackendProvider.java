@@ -1,15 +1,14 @@
 package io.quorate.remote;
 
-import static io.quorate.internal.Printable.printable;
+import static io.quorate.spi.kit.BackendText.printable;
 
 import com.google.common.collect.ImmutableSortedMap;
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;
-import io.quorate.internal.Durations;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendProvider;
+import io.quorate.spi.kit.BackendText;
 import java.net.URI;
-import java.time.DateTimeException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Locale;
@@ -133,8 +132,8 @@ public final class ZooKeeperBackendProvider implements BackendProvider {
 
     private static Duration duration(String name, String text) {
         try {
-            return Durations.parse(text);
-        } catch (DateTimeException | ArithmeticException e) {
+            return BackendText.duration(name, text);
+        } catch (IllegalArgumentException e) {
             throw malformed("the parameter '" + name + "' must be a duration such as 500ms, 5s or PT5S");
         }
     }

@@ -6,9 +6,9 @@ import com.google.common.base.Joiner;
 import com.google.common.net.HostAndPort;
 import io.quorate.Bytes;
 import io.quorate.Key;
-import io.quorate.internal.Printable;
 import io.quorate.spi.Capabilities;
 import io.quorate.spi.Ticker;
+import io.quorate.spi.kit.BackendText;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -178,7 +178,7 @@ public final class ZooKeeperOptions {
 
             @Override
             public String toString() {
-                return Printable.describe(this);
+                return BackendText.describe(this);
             }
         }
 
@@ -250,7 +250,7 @@ public final class ZooKeeperOptions {
 
             @Override
             public String toString() {
-                return Printable.describe(this);
+                return BackendText.describe(this);
             }
         }
     }

@@ -13,7 +13,6 @@ import io.quorate.SessionExpiredException;
 import io.quorate.SessionId;
 import io.quorate.Subscription;
 import io.quorate.TooLargeException;
-import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.BackupSupport;
 import io.quorate.spi.Capabilities;
 import io.quorate.spi.EventLoop;
@@ -28,6 +27,7 @@ import io.quorate.spi.Ticket;
 import io.quorate.spi.TicketName;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchListener;
+import io.quorate.spi.kit.BackendText;
 import io.quorate.spi.kit.SessionArguments;
 import io.quorate.spi.kit.SessionLifecycle;
 import java.time.Duration;
@@ -52,7 +52,7 @@ import org.slf4j.Logger;
  */
 final class ZooKeeperSession implements Session {
 
-    private static final Logger log = EscapingLogger.of(ZooKeeperSession.class);
+    private static final Logger log = BackendText.logger(ZooKeeperSession.class);
 
     private final SessionContext context;
     private final SessionOptions options;

@@ -5,10 +5,10 @@ import io.quorate.text.testing.PublicTextContract;
 import java.util.Set;
 
 final class ArchitectureTest extends ArchitectureContract implements PublicTextContract {
+    // Not io.quorate.internal: a modular application has this backend on the class path, where it cannot use it.
     private static final Set<String> ALLOWED_PACKAGES = Set.of(
             "io.quorate",
             "io.quorate.spi..",
-            "io.quorate.internal",
             "io.quorate.remote..",
             "com.google.common..",
             "org.apache.curator..",

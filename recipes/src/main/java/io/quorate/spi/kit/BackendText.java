@@ -27,6 +27,11 @@ public final class BackendText {
         return Printable.printable(text);
     }
 
+    /** Returns the text for the {@code toString()} of a public record, with foreign text escaped. */
+    public static String describe(Record value) {
+        return Printable.describe(value);
+    }
+
     /**
      * Reads a duration such as {@code 250ms}, {@code 5s}, {@code 2m} or {@code PT5S}.
      *
