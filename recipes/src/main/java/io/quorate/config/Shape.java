@@ -175,8 +175,7 @@ sealed interface Shape {
      *
      * @param defaultValue the text to decode if the key is missing, or null
      */
-    record Component(
-            Shape shape, Class<?> rawType, @Nullable String defaultValue) {
+    record Component(Shape shape, @Nullable String defaultValue) {
 
         @Nullable
         Object read(@Nullable KeyTree node, String path, List<String> problems) {

@@ -55,8 +55,7 @@ final class Shapes {
         String where = type.getSimpleName() + "." + component.getName();
         Shape shape = ofType(component.getGenericType(), where);
         DefaultValue standard = component.getAnnotation(DefaultValue.class);
-        Shape.Component made =
-                new Shape.Component(shape, component.getType(), standard == null ? null : standard.value());
+        Shape.Component made = new Shape.Component(shape, standard == null ? null : standard.value());
         if (standard != null) {
             // An invalid default is a mistake in the program, not in the configuration.
             List<String> problems = new ArrayList<>();
