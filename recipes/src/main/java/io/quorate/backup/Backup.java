@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Copies the persistent entries of a namespace into a file. */
 final class Backup {
@@ -22,6 +23,8 @@ final class Backup {
     private static final int MAX_ATTEMPTS = 3;
 
     private static final int REPORT_INTERVAL = 1000;
+
+    private static final Pattern NEWER_GENERATION = Pattern.compile("quorate generation (?!1\n)\\d+\n");
 
     /** The content of the file, and the tickets that existed while it was taken. */
     record Taken(BackupFile.Content content, Survey survey) {}
@@ -105,9 +108,22 @@ final class Backup {
         if (key.name().equals(Generation.KEY.name())) {
             // A restore gives all namespaces a new generation, but one that has moved away must stay closed.
             Generation nested = survey.generations.get(key.parent().orElseThrow());
+            if (nested == null) {
+                refuseNewerGeneration(item.entry());
+            }
             return nested == null || nested.state() != Generation.State.ACTIVE;
         }
         return !item.accessList().isEmpty() || !recipes.isUnusedQueue(item.entry());
+    }
+
+    /** Without the offset of a namespace, its tokens could fall after a restore or a move. */
+    private static void refuseNewerGeneration(Entry entry) {
+        if (NEWER_GENERATION
+                .matcher(entry.optionalValue().orElse(Bytes.EMPTY).utf8())
+                .lookingAt()) {
+            throw new TransferRefusedException("a newer release has written " + entry.key()
+                    + "; use that release. If there is none, delete the entry");
+        }
     }
 
     private void write(Export.Item item, Survey survey, BackupFile.Writer writer) throws IOException {

@@ -26,7 +26,10 @@ record Round(Set<String> tickets, boolean isClosed) {
 
     private static final String LABEL = "of";
     private static final Pattern PARTIES = Pattern.compile(LABEL + "(\\d{1,3})(n.*)?");
+
+    /** Parties replace a round with another heading. A release that changes it must also change {@link #LABEL}. */
     private static final String HEADING = "quorate round 1";
+
     private static final String OPEN = "open";
     private static final String CLOSED = "closed";
 

@@ -39,11 +39,12 @@ final class MemberNote {
         while (end < note.length && note[end] != '\n') {
             end++;
         }
-        Bytes owner = Bytes.of(Arrays.copyOf(note, end));
+        // A later release can add fields to the first line, after a tab. An owner name has no tab.
+        String owner = Bytes.of(Arrays.copyOf(note, end)).utf8().split("\t", 2)[0];
         Bytes data = end < note.length ? Bytes.of(Arrays.copyOfRange(note, end + 1, note.length)) : Bytes.EMPTY;
         SessionId session = ticket.owner();
         return new GroupMember(
-                owner.size() == 0 ? "(unknown)" : owner.utf8(),
+                owner.isEmpty() ? "(unknown)" : owner,
                 data,
                 session == null ? new SessionId(0) : session,
                 ticket.createRevision(),
