@@ -1,15 +1,16 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd" child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>io.quorate</groupId>
   <artifactId>quorate-parent</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.1.0</version>
   <packaging>pom</packaging>
 
   <name>Quorate</name>
   <description>Coordination recipes for Java: locks, leader election, live configuration and circuit breakers, on PostgreSQL, on an embedded quorum or on ZooKeeper.</description>
-  <url>https://github.com/quorate/quorate</url>
+  <!-- The project has no address yet. Replace this placeholder before you publish: see docs/releasing.md. -->
+  <url>https://repository.invalid/quorate</url>
   <inceptionYear>2026</inceptionYear>
   <licenses>
     <license>
@@ -21,24 +22,19 @@
   <developers>
     <developer>
       <name>Quorate maintainers</name>
-      <url>https://github.com/quorate</url>
+      <url>https://repository.invalid/quorate</url>
     </developer>
   </developers>
-  <scm>
-    <connection>scm:git:https://github.com/quorate/quorate.git</connection>
-    <developerConnection>scm:git:https://github.com/quorate/quorate.git</developerConnection>
-    <url>https://github.com/quorate/quorate</url>
+  <scm child.scm.connection.inherit.append.path="false" child.scm.developerConnection.inherit.append.path="false" child.scm.url.inherit.append.path="false">
+    <connection>scm:git:https://repository.invalid/quorate.git</connection>
+    <developerConnection>scm:git:https://repository.invalid/quorate.git</developerConnection>
+    <url>https://repository.invalid/quorate</url>
   </scm>
-  <issueManagement>
-    <system>GitHub</system>
-    <url>https://github.com/quorate/quorate/issues</url>
-  </issueManagement>
 
+  <!-- These are published. The profile "development" has the others. -->
   <modules>
-    <module>testing/support</module>
     <module>recipes</module>
     <module>testing/contracts</module>
-    <module>testing/postgres</module>
     <module>backend-embedded</module>
     <module>backend-postgres</module>
     <module>testing/junit</module>
@@ -51,30 +47,25 @@
     <module>integrations/spring-boot</module>
     <module>integrations/cli</module>
     <module>integrations/inspector</module>
-    <module>samples/first-lock</module>
-    <module>samples/basics</module>
-    <module>samples/testing</module>
-    <module>samples/shop</module>
-    <module>benchmarks</module>
   </modules>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- The timestamp of every entry of every jar, so that the same sources give the same bytes. -->
-    <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2026-12-28T00:00:00Z</project.build.outputTimestamp>
     <!-- The sample that exec:java runs; -Dexec.mainClass=... names another. All modules but the samples skip it. -->
-    <exec.mainClass>io.quorate.samples.first.FirstLock</exec.mainClass>
+    <exec.mainClass>io.quorate.samples.quorum.ThreeProcesses</exec.mainClass>
     <exec.skip>true</exec.skip>
     <!-- Modules that are never published set this to true. -->
     <unpublished>false</unpublished>
     <maven.install.skip>${unpublished}</maven.install.skip>
     <maven.deploy.skip>${unpublished}</maven.deploy.skip>
-    <!-- The gate's second build documents one module only. -->
-    <documentation.skip>${unpublished}</documentation.skip>
+    <!-- A release and the site turn on Javadoc and the bill of materials. -->
+    <documentation.skip>true</documentation.skip>
     <maven.javadoc.skip>${documentation.skip}</maven.javadoc.skip>
     <maven.source.skip>${unpublished}</maven.source.skip>
-    <cyclonedx.skip>${unpublished}</cyclonedx.skip>
+    <cyclonedx.skip>${documentation.skip}</cyclonedx.skip>
     <lint>all</lint>
     <!-- A regular expression for further files that Error Prone and NullAway leave out. -->
     <checks.excluded>none</checks.excluded>
@@ -97,30 +88,30 @@
     <!-- Newer compilers know warnings that JDK 17 does not: they show them, and only JDK 17 fails on one. -->
     <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
 
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <curator.version>5.9.0</curator.version>
     <errorprone.version>2.42.0</errorprone.version>
     <guava.version>33.8.0-jre</guava.version>
     <hikari.version>7.1.0</hikari.version>
-    <jackson2.version>2.22.4</jackson2.version>
-    <jackson3.version>3.3.0</jackson3.version>
+    <jackson2.version>2.23.1</jackson2.version>
+    <jackson3.version>3.3.1</jackson3.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
-    <micrometer.version>1.18.0</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <nullaway.version>0.14.3</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <postgresql.version>42.7.15</postgresql.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <spring-boot.version>4.2.0</spring-boot.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
     <!-- The version of Spring Cloud Commons for that version of Spring Boot. -->
-    <spring-cloud.version>5.1.0</spring-cloud.version>
+    <spring-cloud.version>5.1.1</spring-cloud.version>
     <spring-boot.oldest>3.5.16</spring-boot.oldest>
     <spring-cloud.oldest>4.3.3</spring-cloud.oldest>
-    <spring.version>7.1.0</spring.version>
+    <spring.version>7.1.1</spring.version>
     <zookeeper.version>3.9.7</zookeeper.version>
   </properties>
 
@@ -292,11 +283,6 @@
         <version>${awaitility.version}</version>
       </dependency>
       <dependency>
-        <groupId>com.tngtech.archunit</groupId>
-        <artifactId>archunit-junit5</artifactId>
-        <version>${archunit.version}</version>
-      </dependency>
-      <dependency>
         <groupId>com.code-intelligence</groupId>
         <artifactId>jazzer</artifactId>
         <version>${jazzer.version}</version>
@@ -391,7 +377,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.6.3</version>
+          <version>3.7.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
@@ -404,7 +390,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.3</version>
+          <version>3.6.4</version>
         </plugin>
         <plugin>
           <groupId>org.cyclonedx</groupId>
@@ -453,7 +439,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <palantirJavaFormat>
@@ -577,6 +563,48 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- -Dpublished leaves these modules out. It needs -Dmaven.test.skip, because the tests use some of them. -->
+      <id>development</id>
+      <activation>
+        <property>
+          <name>!published</name>
+        </property>
+      </activation>
+      <modules>
+        <module>testing/support</module>
+        <module>testing/postgres</module>
+        <module>samples/basics</module>
+        <module>samples/testing</module>
+        <module>samples/shop</module>
+        <module>benchmarks</module>
+      </modules>
+    </profile>
+    <profile>
+      <!-- .ci/release names the key. -->
+      <id>signed</id>
+      <activation>
+        <property>
+          <name>gpg.keyname</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-gpg-plugin</artifactId>
+            <version>3.2.8</version>
+            <executions>
+              <execution>
+                <id>signatures</id>
+                <goals>
+                  <goal>sign</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- The gate sets QUORATE_THOROUGH. Every test then runs, and with all its seeds: see the annotation Thorough. -->
       <id>thorough</id>

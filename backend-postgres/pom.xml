@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.quorate</groupId>
     <artifactId>quorate-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.1.0</version>
   </parent>
 
   <artifactId>quorate-backend-postgres</artifactId>
@@ -14,7 +14,7 @@
   <description>The Quorate backend for PostgreSQL, and transactions that a lease protects.</description>
 
   <properties>
-    <flyway.version>11.14.1</flyway.version>
+    <flyway.version>13.15.0</flyway.version>
   </properties>
 
   <dependencies>
@@ -38,6 +38,11 @@
       <scope>provided</scope>
     </dependency>
 
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>com.zaxxer</groupId>
       <artifactId>HikariCP</artifactId>

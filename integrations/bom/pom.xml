@@ -5,12 +5,13 @@
   <!-- No parent: an application that imports this file would import the versions of the parent's dependencies with it. -->
   <groupId>io.quorate</groupId>
   <artifactId>quorate-bom</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.1.0</version>
   <packaging>pom</packaging>
 
   <name>Quorate BOM</name>
   <description>The versions of all artifacts of Quorate that belong together.</description>
-  <url>https://github.com/quorate/quorate</url>
+  <!-- The project has no address yet. Replace this placeholder before you publish: see docs/releasing.md. -->
+  <url>https://repository.invalid/quorate</url>
   <licenses>
     <license>
       <name>Apache-2.0</name>
@@ -21,13 +22,13 @@
   <developers>
     <developer>
       <name>Quorate maintainers</name>
-      <url>https://github.com/quorate</url>
+      <url>https://repository.invalid/quorate</url>
     </developer>
   </developers>
   <scm>
-    <connection>scm:git:https://github.com/quorate/quorate.git</connection>
-    <developerConnection>scm:git:https://github.com/quorate/quorate.git</developerConnection>
-    <url>https://github.com/quorate/quorate</url>
+    <connection>scm:git:https://repository.invalid/quorate.git</connection>
+    <developerConnection>scm:git:https://repository.invalid/quorate.git</developerConnection>
+    <url>https://repository.invalid/quorate</url>
   </scm>
 
   <dependencyManagement>
@@ -104,10 +105,22 @@
     <pluginManagement>
       <plugins>
         <plugin>
+          <artifactId>maven-clean-plugin</artifactId>
+          <version>3.5.0</version>
+        </plugin>
+        <plugin>
+          <artifactId>maven-install-plugin</artifactId>
+          <version>3.2.0</version>
+        </plugin>
+        <plugin>
+          <artifactId>maven-deploy-plugin</artifactId>
+          <version>3.2.0</version>
+        </plugin>
+        <plugin>
           <!-- Without this, mvn spotless:apply fails in the project's root, because this module has no parent that names the plugin. -->
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <skip>true</skip>
           </configuration>
@@ -115,4 +128,32 @@
       </plugins>
     </pluginManagement>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- .ci/release names the key. -->
+      <id>signed</id>
+      <activation>
+        <property>
+          <name>gpg.keyname</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-gpg-plugin</artifactId>
+            <version>3.2.8</version>
+            <executions>
+              <execution>
+                <id>signatures</id>
+                <goals>
+                  <goal>sign</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.quorate</groupId>
     <artifactId>quorate-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.1.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -83,7 +83,7 @@
       <dependencies>
         <dependency>
           <groupId>io.quorate</groupId>
-          <artifactId>quorate-testing</artifactId>
+          <artifactId>quorate-backend-embedded</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>

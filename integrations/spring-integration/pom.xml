@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.quorate</groupId>
     <artifactId>quorate-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.1.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -15,7 +15,7 @@
   <description>A lock registry and a leader initiator for Spring Integration, on Quorate.</description>
 
   <properties>
-    <spring.integration.version>7.2.0</spring.integration.version>
+    <spring.integration.version>7.2.1</spring.integration.version>
     <!-- The oldest version that works. Some tests run on it as well. -->
     <spring.integration.oldest>6.5.0</spring.integration.oldest>
   </properties>

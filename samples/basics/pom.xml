@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.quorate</groupId>
     <artifactId>quorate-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.1.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -37,21 +37,12 @@
       <!-- The database of the sample for fencing tokens, if it is not given one. -->
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
-      <version>2.4.240</version>
+      <version>2.6.260</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.quorate</groupId>
       <artifactId>quorate-backend-remote</artifactId>
-    </dependency>
-    <dependency>
-      <!-- Starts a real ZooKeeper server in the process of a sample that is not given one. -->
-      <groupId>org.apache.curator</groupId>
-      <artifactId>curator-test</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -60,8 +51,9 @@
     </dependency>
 
     <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
+      <!-- The tests also run the samples on a real ZooKeeper server. -->
+      <groupId>org.apache.curator</groupId>
+      <artifactId>curator-test</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.quorate</groupId>
     <artifactId>quorate-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.1.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -92,7 +92,7 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
-      <!-- Starts a ZooKeeper server for the sample. -->
+      <!-- Brings the libraries that the sample's ZooKeeper server needs, and a server for the tests. -->
       <groupId>org.apache.curator</groupId>
       <artifactId>curator-test</artifactId>
     </dependency>

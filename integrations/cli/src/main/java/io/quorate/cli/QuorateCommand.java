@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
+import picocli.AutoComplete.GenerateCompletion;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,6 +39,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
         name = "quorate",
         description = "Runs commands under a lock, shows who holds what, changes configurations, and takes backups.",
         mixinStandardHelpOptions = true,
+        versionProvider = Version.class,
         scope = ScopeType.INHERIT,
         subcommands = {
             LockCommand.class,
@@ -58,7 +60,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
             RecoverCommand.class,
             InspectCommand.class,
             ServeCommand.class,
-            LogCommand.class
+            LogCommand.class,
+            GenerateCompletion.class
         })
 public final class QuorateCommand implements Runnable {
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.CommitFailedException;
 import io.quorate.Key;
@@ -123,6 +124,20 @@ final class QuorateLockProviderTest {
             LockConfiguration configuration = new LockConfiguration(Instant.now(), name, HOUR, HOUR);
             provider.lock(configuration).orElseThrow().unlock();
             assertThat(provider.lock(configuration)).isEmpty();
+        }
+    }
+
+    @Test
+    void reservationsOfTheFirstReleaseHold(Quorate ana) throws InterruptedException {
+        Bytes end = Bytes.utf8("9999-01-01T00:00:00.123456Z");
+        ana.commit(Commit.builder()
+                .create(Key.of("/atomic-values/shedlock:report"), end)
+                .create(Key.of("/atomic-values/shedlock-ff091963-5f29-3e01-85a4-c889211c7310"), end)
+                .build());
+
+        for (String name : List.of("report", "a//b")) {
+            LockConfiguration configuration = new LockConfiguration(Instant.now(), name, HOUR, HOUR);
+            assertThat(new QuorateLockProvider(ana).lock(configuration)).isEmpty();
         }
     }
 

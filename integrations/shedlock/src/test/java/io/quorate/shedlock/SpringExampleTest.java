@@ -8,12 +8,10 @@ import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.embedded.testing.QuorateTest;
 import io.quorate.lease.Lease;
-import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
+import io.quorate.shedlock.example.Scheduling;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
-import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
 import org.springframework.scheduling.annotation.Scheduled;
 
 /** Runs the examples of the guide in two instances of an application. */
@@ -21,16 +19,6 @@ import org.springframework.scheduling.annotation.Scheduled;
 final class SpringExampleTest {
 
     private static final Key REPORT = Key.of("/reports/today");
-
-    @Configuration
-    @EnableSchedulerLock(defaultLockAtMostFor = "PT10M")
-    static class Scheduling {
-
-        @Bean
-        QuorateLockProvider lockProvider(Quorate quorate) {
-            return new QuorateLockProvider(quorate);
-        }
-    }
 
     static class Reports {
 

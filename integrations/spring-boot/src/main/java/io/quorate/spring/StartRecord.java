@@ -7,6 +7,7 @@ import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.QuorateException;
+import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigEntries;
 import io.quorate.config.ConfigSnapshot;
 import io.quorate.internal.EscapingLogger;
@@ -51,7 +52,7 @@ final class StartRecord {
     }
 
     /** Returns the properties to start with: those of a snapshot, unless the last start has failed with them. */
-    Map<String, String> choose(ConfigSnapshot<Map<String, String>> newest, ImportCodec codec)
+    Map<String, String> choose(ConfigSnapshot<Map<String, String>> newest, ConfigCodec<Map<String, String>> codec)
             throws InterruptedException {
         used = newest.revision();
         try {

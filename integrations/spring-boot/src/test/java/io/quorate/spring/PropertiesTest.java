@@ -45,7 +45,7 @@ final class PropertiesTest {
 
         assertThat(keys.stream().map(key -> key.equals("member") ? "id" : key.replace(".ID", "")))
                 .containsExactlyInAnyOrderElementsOf(described);
-        assertThat(Files.readString(GUIDE.resolveSibling("../operations.md")))
+        assertThat(Files.readString(GUIDE.resolveSibling("../operations/settings.md")))
                 .contains(keys.stream()
                         .map(key -> "`" + key.replace("ID", "1") + "`")
                         .toList());

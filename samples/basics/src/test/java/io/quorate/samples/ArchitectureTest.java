@@ -11,20 +11,18 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
             "io.quorate..",
             "javax.sql",
             "org.postgresql.ds",
-            "org.slf4j",
             "org.jspecify.annotations",
-            "org.apache.zookeeper.server.embedded",
             "com.sun.net.httpserver");
-    // Its pause is what a reader would write; no test decides its time.
+    // Their pauses are those that a reader would write.
     private static final Set<String> CLOCK_READERS = Set.of(
             "io.quorate.samples.leader.LeaderOnlyJob",
+            "io.quorate.samples.breaker.GuardedStore",
+            "io.quorate.samples.breaker.ReconfiguredBreaker",
+            "io.quorate.samples.breaker.SharedBreaker",
             // Stamps entries for display.
             "io.quorate.samples.backend.MemoryTree");
     private static final Set<String> THREAD_OWNERS = Set.of(
-            "io.quorate.samples.quorum.Failover",
             "io.quorate.samples.lock.HangingTask",
-            "io.quorate.samples.lock.LimitedJobs",
-            "io.quorate.samples.support.StallableLink",
             "io.quorate.samples.quorum.CountingMember",
             "io.quorate.samples.quorum.MemberProcess",
             "io.quorate.samples.barrier.LoadTest");

@@ -6,122 +6,229 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Checks the README and the pages of docs: samples contain their code, links lead to a file and a heading, and each
- * promise names an existing test.
- */
+/** Checks that the pages show real code, that their links lead somewhere, and that each promise has a test. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class GuideTest {
 
-    private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
-    private static final Path DOCS = ROOT.resolve("docs");
-    private static final Set<String> TESTED_ELSEWHERE = Set.of("linearizability.md", "testing.md", "virtual-time.md");
-    private static final Pattern JAVA_BLOCK = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
-    private static final Pattern LINK = Pattern.compile("]\\(([^)#:]*)(?:#([^)]*))?\\)");
-    private static final Pattern TEST_LINK = Pattern.compile("\\[`([a-z]\\w+)`]\\(([^)#:]+\\.java)\\)");
+    /** The code for a framework or for a test is among the tests of its module. */
+    private static final List<String> SOURCE_FOLDERS = List.of(
+            "samples", "integrations", "testing/junit/src/test", "backend-remote/src/test/java/io/quorate/remote/port");
 
-    static List<Path> guide() throws IOException {
-        try (Stream<Path> files = Files.list(DOCS.resolve("guide"))) {
-            return files.sorted().toList();
-        }
-    }
+    private static final Set<String> SHELL_PAGES = Set.of("backup.md", "command-line.md", "kubernetes.md");
+    private static final String LINK_TO_TESTS = "[The tests of these promises]";
+    private static final Pattern NO_CODE =
+            Pattern.compile("(?s)\"\"\".*?\"\"\"|\"(?:\\\\.|[^\"\\\\])*+\"|'\\\\?.'|//[^\n]*|/\\*.*?\\*/");
 
-    static List<Path> pages() throws IOException {
-        return pages(DOCS.resolve("guide"), DOCS, ROOT);
-    }
+    private final Page promises = Page.read(Page.DOCS.resolve("promises.md"));
 
-    private static List<Path> pages(Path... directories) throws IOException {
-        List<Path> pages = new ArrayList<>();
-        for (Path directory : directories) {
-            try (Stream<Path> files = Files.list(directory)) {
-                files.filter(file -> file.toString().endsWith(".md")).sorted().forEach(pages::add);
+    /** The text of each source file after its package line, with single spaces. */
+    private final Map<Path, String> sources = new HashMap<>();
+
+    @BeforeAll
+    void readSources() throws IOException {
+        for (String folder : SOURCE_FOLDERS) {
+            for (Path file : files(Page.ROOT.resolve(folder), ".java")) {
+                sources.put(file, folded(Files.readString(file)));
             }
         }
-        return pages;
     }
 
-    /** Returns the pages whose code comes from the samples. The others have a test beside the code that they show. */
-    static List<Path> pagesWithSamples() throws IOException {
-        return pages(DOCS.resolve("guide"), DOCS, ROOT).stream()
-                .filter(page -> !TESTED_ELSEWHERE.contains(page.getFileName().toString()))
-                .toList();
+    static Stream<Page> pages() throws IOException {
+        List<Path> pages = new ArrayList<>(files(Page.DOCS, ".md"));
+        pages.addAll(files(Page.ROOT.resolve("samples"), ".md"));
+        try (Stream<Path> files = Files.list(Page.ROOT)) {
+            files.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
+        }
+        return pages.stream().sorted().map(Page::read);
+    }
+
+    static Stream<Page> guide() throws IOException {
+        return files(Page.GUIDE, ".md").stream().map(Page::read);
+    }
+
+    static Stream<Page> pagesWithAFirstExample() throws IOException {
+        Stream<Path> others = Stream.of("testing.md", "operations.md").map(Page.DOCS::resolve);
+        return Stream.concat(guide(), others.map(Page::read));
     }
 
     @ParameterizedTest
-    @MethodSource("pagesWithSamples")
-    void everyJavaBlockIsPartOfASampleThatATestRuns(Path page) throws IOException {
-        String samples = folded(sources());
-        assertThat(matches(JAVA_BLOCK, page).map(block -> block.group(1)))
-                .allSatisfy(block -> assertThat(samples).contains(folded(block)));
+    @MethodSource("pages")
+    void everyJavaBlockIsPartOfASourceFile(Page page) {
+        assertThat(page.blocks("java"))
+                .filteredOn(block -> !isInASource(folded(block)))
+                .as("blocks of %s that no source file contains", page)
+                .isEmpty();
+    }
+
+    private boolean isInASource(String code) {
+        return sources.values().stream().anyMatch(source -> source.contains(code));
+    }
+
+    @ParameterizedTest
+    @MethodSource("pages")
+    void noJavaBlockIsAnOpenFragment(Page page) {
+        assertThat(page.blocks("java"))
+                .filteredOn(block -> block.startsWith(" ") || !isBalanced(block))
+                .as("blocks of %s that are indented or have unbalanced brackets", page)
+                .isEmpty();
+    }
+
+    private static boolean isBalanced(String code) {
+        String brackets = NO_CODE.matcher(code).replaceAll("").replaceAll("[^(){}]", "");
+        while (brackets.contains("()") || brackets.contains("{}")) {
+            brackets = brackets.replace("()", "").replace("{}", "");
+        }
+        return brackets.isEmpty();
+    }
+
+    @ParameterizedTest
+    @MethodSource("pagesWithAFirstExample")
+    void pageBeginsWithACompleteExample(Page page) {
+        String language = SHELL_PAGES.contains(page.path().getFileName().toString()) ? "sh" : "java";
+        List<String> blocks = page.part(page.text().split("\n## ", -1)[0]).blocks(language);
+        assertThat(blocks).as("examples above the first section of %s", page).isNotEmpty();
+        if (language.equals("java")) {
+            assertIsAWholeFile(blocks.get(0));
+        }
+    }
+
+    private void assertIsAWholeFile(String example) {
+        assertThat(example).startsWith("import ").doesNotContain("io.quorate.samples");
+        String code = folded(example);
+        Path file = sources.entrySet().stream()
+                .filter(source -> source.getValue().equals(code))
+                .map(Map.Entry::getKey)
+                .findAny()
+                .orElseThrow(() -> new AssertionError("This is not a whole source file:\n" + example));
+
+        // A class of the same package needs no import. Only the backend may use one: its store stands for the reader's.
+        Set<String> words =
+                Set.copyOf(List.of(NO_CODE.matcher(example).replaceAll("").split("\\W+", -1)));
+        assertThat(words)
+                .filteredOn(word -> sources.containsKey(file.resolveSibling(word + ".java")))
+                .map(word -> word + ".java")
+                .isSubsetOf(file.getFileName().toString(), "MemoryStore.java");
     }
 
     @ParameterizedTest
     @MethodSource("guide")
-    void everyPromiseNamesATestThatIsThere(Path page) throws IOException {
-        List<MatchResult> tests = matches(TEST_LINK, page).toList();
-        assertThat(tests).hasSizeGreaterThan(3);
-        for (MatchResult test : tests) {
-            assertThat(Files.readString(page.resolveSibling(test.group(2)))).contains("void " + test.group(1) + "(");
+    void everyGuidePageMakesPromises(Page page) {
+        assertThat(promisesOn(page)).hasSizeGreaterThan(3);
+    }
+
+    @Test
+    void promisesOfThePagesAreTheRowsOfTheTables() throws IOException {
+        List<Promise> made = pages().flatMap(page -> promisesOn(page).stream()).toList();
+        List<Promise> listed = new ArrayList<>();
+        for (String text : promises.text().split("\n(?=## )", -1)) {
+            Page section = promises.part(text);
+            // The first link of a section leads to its page.
+            for (List<String> row : rows(section)) {
+                listed.add(new Promise(
+                        section.links().get(0).target(), section.anchors().get(0), row.get(0)));
+            }
+        }
+
+        assertThat(made)
+                .filteredOn(promise -> !listed.contains(promise))
+                .as("promises without a row in promises.md")
+                .isEmpty();
+        assertThat(listed)
+                .filteredOn(promise -> !made.contains(promise))
+                .as("rows of promises.md without a promise on their page")
+                .isEmpty();
+    }
+
+    private record Promise(Path page, String section, String text) {}
+
+    /** Returns the items of each list that a link to its tests follows. */
+    private static List<Promise> promisesOn(Page page) {
+        List<Promise> found = new ArrayList<>();
+        String[] paragraphs = page.text().split("\n\n", -1);
+        for (int i = 1; i < paragraphs.length; i++) {
+            if (paragraphs[i].startsWith(LINK_TO_TESTS)) {
+                String section = page.part(paragraphs[i]).links().get(0).anchor();
+                for (String item : paragraphs[i - 1].substring("* ".length()).split("\n\\* ", -1)) {
+                    found.add(new Promise(page.path(), section, folded(item)));
+                }
+            }
+        }
+        return found;
+    }
+
+    private static List<List<String>> rows(Page page) {
+        return page.text()
+                .lines()
+                .filter(line -> line.startsWith("| ") && !line.matches("\\| (promise|---) \\|.*"))
+                .map(line -> List.of(line.substring("| ".length()).split(" \\|", -1)))
+                .toList();
+    }
+
+    @Test
+    void everyRowLinksATestOrABenchmark() {
+        assertThat(rows(promises))
+                .filteredOn(row -> !row.get(1).matches(".*(\\.java\\)|\\(benchmarks\\.md#).*"))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @MethodSource("pages")
+    void everyNamedTestExists(Page page) throws IOException {
+        for (Page.Link link : page.links()) {
+            if (link.label().matches("`\\w+`") && link.target().toString().endsWith(".java")) {
+                Pattern declaration = Pattern.compile(
+                        "(void|class|interface|record|enum) " + link.label().replace("`", "") + "\\b");
+                assertThat(declaration.matcher(Files.readString(link.target())).find())
+                        .as("%s is declared in %s", link.label(), link.target())
+                        .isTrue();
+            }
         }
     }
 
     @ParameterizedTest
     @MethodSource("pages")
-    void everyLinkLeadsToAFileAndAHeading(Path page) throws IOException {
-        List<MatchResult> links = matches(LINK, page).toList();
-        for (MatchResult link : links) {
-            Path target = link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1));
-            assertThat(target).exists();
-            if (link.group(2) != null) {
-                assertThat(anchors(target)).contains(link.group(2));
-            }
-        }
+    void everyLinkLeadsToAFileAndAHeading(Page page) {
+        assertThat(page.links())
+                .filteredOn(link -> !exists(link))
+                .as("broken links of %s", page)
+                .isEmpty();
     }
 
-    /** Returns the names by which the headings of a page can be linked to. */
-    private static List<String> anchors(Path page) throws IOException {
-        return Files.readAllLines(page).stream()
-                .filter(line -> line.startsWith("#"))
-                .map(line -> line.replaceAll("^#+ *|[^A-Za-z0-9 -]", "").toLowerCase(Locale.ROOT))
-                .map(heading -> heading.replace(' ', '-'))
-                .toList();
+    private static boolean exists(Page.Link link) {
+        return Files.exists(link.target())
+                && (link.anchor().isEmpty()
+                        || Page.read(link.target()).anchors().contains(link.anchor()));
     }
 
-    private static Stream<MatchResult> matches(Pattern pattern, Path page) throws IOException {
-        return pattern.matcher(Files.readString(page)).results();
-    }
-
-    private static String sources() throws IOException {
-        StringBuilder all = new StringBuilder();
-        // The code for a framework is in the tests of its module, so that the samples need no framework. So is that of
-        // tests with ZooKeeper clients.
-        for (String folder : List.of(
-                "samples/first-lock/src/main/java",
-                "samples/basics/src/main/java",
-                "samples/basics/src/test/java/io/quorate/samples/custom",
-                "samples/basics/src/test/java/io/quorate/samples/backend",
-                "integrations",
-                "samples/shop/src/main/java",
-                "backend-remote/src/test/java/io/quorate/remote/port")) {
-            try (Stream<Path> files = Files.walk(ROOT.resolve(folder))) {
-                for (Path file :
-                        files.filter(path -> path.toString().endsWith(".java")).toList()) {
-                    all.append(Files.readString(file));
+    /** Lists the files below a directory, except for those that a build has written or downloaded. */
+    private static List<Path> files(Path directory, String suffix) throws IOException {
+        List<Path> found = new ArrayList<>();
+        try (Stream<Path> children = Files.list(directory)) {
+            for (Path child : children.sorted().toList()) {
+                String name = child.getFileName().toString();
+                if (Files.isDirectory(child) && !name.matches("\\..*|node_modules|public|target")) {
+                    found.addAll(files(child, suffix));
+                } else if (name.endsWith(suffix)) {
+                    found.add(child);
                 }
             }
         }
-        return all.toString();
+        return found;
     }
 
-    private static String folded(String code) {
-        return code.replaceAll("\\s+", " ").strip();
+    private static String folded(String text) {
+        return text.replaceFirst("^package .*;", "").replaceAll("\\s+", " ").strip();
     }
 }

@@ -4,51 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
 import io.quorate.embedded.testing.QuorateTest;
+import io.quorate.spring.integration.example.Orders;
+import io.quorate.spring.integration.example.Orders.Shop;
 import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
-import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
-import org.springframework.integration.config.EnableIntegration;
-import org.springframework.integration.dsl.IntegrationFlow;
-import org.springframework.integration.leader.DefaultCandidate;
 
 /** Runs the examples of the guide in two instances of an application. */
 @QuorateTest
 final class SpringExampleTest {
-
-    interface Shop {
-        String nextOrder();
-
-        void ship(Object order);
-    }
-
-    @Configuration
-    @EnableIntegration
-    static class Orders {
-
-        @Bean
-        QuorateLockRegistry locks(Quorate quorate) {
-            return new QuorateLockRegistry(quorate);
-        }
-
-        @Bean
-        QuorateLeaderInitiator leaderInitiator(Quorate quorate) {
-            return new QuorateLeaderInitiator(quorate, new DefaultCandidate("orders-1", "orders"));
-        }
-
-        @Bean
-        IntegrationFlow orders(Shop shop) {
-            return IntegrationFlow.fromSupplier(
-                            shop::nextOrder,
-                            // Only the leader polls.
-                            poller -> poller.role("orders").autoStartup(false).poller(every -> every.fixedDelay(10)))
-                    .handle(order -> shop.ship(order.getPayload()))
-                    .get();
-        }
-    }
 
     @Test
     void onlyTheLeaderPolls(Quorate ana, Quorate ben) throws InterruptedException {

@@ -2,9 +2,9 @@ package io.quorate.samples.barrier;
 
 import io.quorate.Quorate;
 import io.quorate.barrier.DistributedBarrier;
-import io.quorate.samples.support.BackendArgument;
 import io.quorate.samples.support.Timeline;
 import io.quorate.spi.Backend;
+import io.quorate.spi.Backends;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +29,7 @@ public final class LoadTest {
      *     this process
      */
     public static void main(String[] args) throws Exception {
-        try (Backend backend = BackendArgument.create(args)) {
+        try (Backend backend = Backends.create(args.length == 0 ? "embedded:" : args[0])) {
             new LoadTest().run(backend);
         }
     }

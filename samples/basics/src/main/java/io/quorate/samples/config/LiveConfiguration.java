@@ -8,7 +8,6 @@ import io.quorate.config.ConfigWatcher;
 import io.quorate.config.DataSize;
 import io.quorate.config.DefaultValue;
 import io.quorate.config.Secret;
-import io.quorate.samples.support.BackendArgument;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -33,7 +32,7 @@ public final class LiveConfiguration {
      *     this process
      */
     public static void main(String[] args) throws InterruptedException {
-        run(BackendArgument.uri(args));
+        run(args.length == 0 ? "embedded:" : args[0]);
     }
 
     private static void run(String uri) throws InterruptedException {

@@ -1,8 +1,8 @@
 package io.quorate.samples.custom;
 
 import io.quorate.Quorate;
-import io.quorate.samples.support.BackendArgument;
 import io.quorate.spi.Backend;
+import io.quorate.spi.Backends;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -20,7 +20,7 @@ public final class PageViews {
      */
     public static void main(String[] args) throws InterruptedException {
         Duration interval = Duration.ofMillis(100);
-        try (Backend backend = BackendArgument.create(args);
+        try (Backend backend = Backends.create(args.length == 0 ? "embedded:" : args[0]);
                 Quorate ana = Quorate.builder().ownerName("ana").open(backend);
                 Quorate ben = Quorate.builder().ownerName("ben").open(backend);
                 BufferedCounter first = BufferedCounter.start(ana, "home-page", interval);

@@ -2,7 +2,6 @@ package io.quorate.samples.custom;
 
 import io.quorate.Quorate;
 import io.quorate.lease.LockLease;
-import io.quorate.samples.support.BackendArgument;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -18,7 +17,7 @@ public final class PrintJobs {
      *     this process
      */
     public static void main(String[] args) throws InterruptedException {
-        try (Quorate quorate = Quorate.open(BackendArgument.uri(args))) {
+        try (Quorate quorate = Quorate.open(args.length == 0 ? "embedded:" : args[0])) {
             PriorityLock printer = new PriorityLock(quorate, "printer");
             CompletableFuture<Void> all;
             try (LockLease lease = printer.acquire(0, Duration.ofSeconds(10))) {

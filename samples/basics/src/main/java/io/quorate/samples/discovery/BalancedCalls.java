@@ -5,9 +5,9 @@ import io.quorate.Quorate;
 import io.quorate.discovery.Endpoint;
 import io.quorate.discovery.ServiceBalancer;
 import io.quorate.discovery.ServiceRegistration;
-import io.quorate.samples.support.BackendArgument;
 import io.quorate.samples.support.Timeline;
 import io.quorate.spi.Backend;
+import io.quorate.spi.Backends;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -39,7 +39,7 @@ public final class BalancedCalls {
      *     this process
      */
     public static void main(String[] args) throws Exception {
-        try (Backend backend = BackendArgument.create(args)) {
+        try (Backend backend = Backends.create(args.length == 0 ? "embedded:" : args[0])) {
             new BalancedCalls().run(backend);
         }
     }

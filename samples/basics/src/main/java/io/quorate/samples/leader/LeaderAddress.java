@@ -4,8 +4,8 @@ import io.quorate.Quorate;
 import io.quorate.Watcher;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.lease.Contender;
-import io.quorate.samples.support.BackendArgument;
 import io.quorate.spi.Backend;
+import io.quorate.spi.Backends;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -21,7 +21,7 @@ public final class LeaderAddress {
      *     this process
      */
     public static void main(String[] args) throws InterruptedException {
-        try (Backend backend = BackendArgument.create(args);
+        try (Backend backend = Backends.create(args.length == 0 ? "embedded:" : args[0]);
                 Quorate primary = Quorate.open(backend);
                 Quorate caller = Quorate.open(backend)) {
             lead(primary);

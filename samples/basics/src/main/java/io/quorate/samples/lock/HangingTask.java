@@ -2,7 +2,6 @@ package io.quorate.samples.lock;
 
 import io.quorate.Quorate;
 import io.quorate.lease.LockLease;
-import io.quorate.samples.support.BackendArgument;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -26,7 +25,7 @@ public final class HangingTask {
      */
     public static void main(String[] args) throws InterruptedException, ExecutionException {
         ExecutorService threads = Executors.newSingleThreadExecutor();
-        try (Quorate quorate = Quorate.open(BackendArgument.uri(args))) {
+        try (Quorate quorate = Quorate.open(args.length == 0 ? "embedded:" : args[0])) {
             writeReport(quorate, threads, Duration.ofMillis(200));
             System.out.println(
                     "The lock is free: " + quorate.lock("report").tryAcquire().isPresent());
@@ -43,7 +42,7 @@ public final class HangingTask {
                 task.get(atMost.toMillis(), TimeUnit.MILLISECONDS);
             } catch (TimeoutException e) {
                 task.cancel(true);
-                System.out.println("The report takes too long: somebody else may try");
+                System.out.println("The report takes too long: another instance may try");
             }
         }
     }

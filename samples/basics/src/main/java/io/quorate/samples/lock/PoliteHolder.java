@@ -2,8 +2,8 @@ package io.quorate.samples.lock;
 
 import io.quorate.Quorate;
 import io.quorate.lease.LockLease;
-import io.quorate.samples.support.BackendArgument;
 import io.quorate.spi.Backend;
+import io.quorate.spi.Backends;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -13,13 +13,13 @@ public final class PoliteHolder {
     private PoliteHolder() {}
 
     /**
-     * Holds a lock until somebody asks for it.
+     * Holds a lock until another client asks for it.
      *
      * @param args the URI of a backend, such as {@code zookeeper://localhost:2181/samples}, or nothing for a quorum in
      *     this process
      */
     public static void main(String[] args) throws InterruptedException {
-        try (Backend backend = BackendArgument.create(args)) {
+        try (Backend backend = Backends.create(args.length == 0 ? "embedded:" : args[0])) {
             run(backend);
         }
     }

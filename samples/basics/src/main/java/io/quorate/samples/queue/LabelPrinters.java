@@ -6,9 +6,9 @@ import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.queue.TaskLease;
 import io.quorate.queue.TaskQueue;
-import io.quorate.samples.support.BackendArgument;
 import io.quorate.samples.support.Timeline;
 import io.quorate.spi.Backend;
+import io.quorate.spi.Backends;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -31,7 +31,7 @@ public final class LabelPrinters {
      *     this process
      */
     public static void main(String[] args) throws InterruptedException {
-        try (Backend backend = BackendArgument.create(args)) {
+        try (Backend backend = Backends.create(args.length == 0 ? "embedded:" : args[0])) {
             new LabelPrinters().run(backend);
         }
     }

@@ -3,166 +3,138 @@ package io.quorate.samples.quorum;
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.CommitFailedException;
-import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.config.ConfigUpdate;
-import io.quorate.config.ConfigWatcher;
-import io.quorate.config.DefaultValue;
+import io.quorate.barrier.DistributedCountDownLatch;
 import io.quorate.embedded.EnsembleMember;
 import io.quorate.embedded.MemberOptions;
-import io.quorate.leader.LeaderLatch;
-import io.quorate.leader.Leadership;
 import io.quorate.lease.LockLease;
-import io.quorate.spi.Backend;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/**
- * One of three processes of {@link ThreeProcesses}: a member of the quorum, a worker that counts under a lock shared by
- * all, and a candidate for the leadership of the work, whose leader changes the pace once.
- */
+/** One process of {@link ThreeProcesses}: a member of the quorum, and a worker that counts under a shared lock. */
 final class CountingMember {
 
-    /** How fast to work, as long as nobody has published anything else. */
-    record Work(@DefaultValue("100ms") Duration pace) {}
+    static final int GOAL = 9;
 
-    static final int GOAL = 30;
-
-    /** How the lines begin that the other side of the story looks for. */
+    // The parent process looks for lines that begin with these.
     static final String COUNTS = "counts ";
-
     static final String HOLDS = "holds the lock ";
-    static final String FINDS = "finds the count at ";
+    static final String DONE = "is done";
 
+    private static final int KILL_AT = 4;
     private static final Key COUNT = Key.of("/count");
-    private static final Key HALFWAY = Key.of("/halfway");
-    private static final Duration FASTER = Duration.ofMillis(50);
-    private static final long TIME_TO_KILL_SECONDS = 15;
+    private static final Key KILLED = Key.of("/killed");
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
     private final EnsembleMember member;
-    private final Quorate quorate;
+    private final CountDownLatch endOfInput = new CountDownLatch(1);
 
-    /** Never released: a pause waits for it until its time is over. */
-    private final CountDownLatch never = new CountDownLatch(1);
-
-    private CountingMember(EnsembleMember member, Quorate quorate) {
+    private CountingMember(EnsembleMember member) {
         this.member = member;
-        this.quorate = quorate;
     }
 
-    /** Runs a member and its worker until the input of this process ends. */
-    static void run(Path properties) throws IOException {
-        MemberOptions config = MemberOptions.load(properties);
-        try (EnsembleMember member = EnsembleMember.of(config).start()) {
-            say("is process " + ProcessHandle.current().pid() + " and waits for a quorum");
-            interruptAtEndOfInput(Thread.currentThread());
-            if (!member.awaitServing(Duration.ofMinutes(10))) {
-                throw new IllegalStateException("there was no quorum for ten minutes: " + member.status());
-            }
-            // A process that is killed keeps what it holds until its session has timed out.
-            Quorate.Builder builder =
-                    Quorate.builder().ownerName("member-" + config.id()).sessionTimeout(Duration.ofSeconds(4));
-            try (Backend backend = member.backend();
-                    Quorate quorate = builder.open(backend)) {
-                new CountingMember(member, quorate).work();
-            }
-        } catch (InterruptedException e) {
-            say("ends with its input");
+    /** Runs the member whose properties are in a file, until the input of this process ends. */
+    public static void main(String[] args) throws IOException, InterruptedException {
+        MemberOptions options = MemberOptions.load(Path.of(args[0]));
+        System.out.println("is process " + ProcessHandle.current().pid() + " and waits for a quorum");
+        try (EnsembleMember member = EnsembleMember.of(options).start()) {
+            new CountingMember(member).run("member-" + options.id());
         }
     }
 
-    private void work() throws InterruptedException {
-        try (LeaderLatch latch = quorate.leaderLatch("work");
-                ConfigWatcher<Work> watcher = quorate.watchConfig("work", Work.class)) {
-            latch.onElected(CountingMember::announce);
-            latch.start();
-            watcher.onChange(
-                    change -> say("takes " + change.after().value().pace().toMillis() + " ms for a step"));
+    private void run(String name) throws InterruptedException {
+        inBackground(this::readInput);
+        inBackground(this::announceElections);
+        if (!member.awaitServing(START_TIMEOUT)) {
+            throw new IllegalStateException("there is no quorum: " + member.status());
+        }
+        // A killed process keeps its lock until its session times out.
+        Quorate.Builder builder = Quorate.builder().ownerName(name).sessionTimeout(Duration.ofSeconds(4));
+        try (Quorate quorate = builder.open(member.backend())) {
+            DistributedCountDownLatch ready = quorate.countDownLatch("ready", ThreeProcesses.MEMBERS);
+            ready.countDown(name);
+            ready.await(START_TIMEOUT);
             int count = 0;
-            while (count < GOAL) {
-                try (LockLease lease = quorate.lock("count").acquire()) {
-                    count = step(lease, latch, watcher);
+            while (count < GOAL && endOfInput.getCount() > 0) {
+                try (LockLease lease = quorate.lock("count").acquire(START_TIMEOUT)) {
+                    count = step(quorate, lease);
                 } catch (CommitFailedException e) {
-                    say("lost the lock before it could count; nothing was written");
+                    System.out.println("lost the lock before it could count, so nothing was written");
                 }
             }
-            say(FINDS + count);
-            // The others need this member for their quorum.
-            never.await();
+            System.out.println(DONE);
+            // The other process needs this member for its quorum.
+            endOfInput.await();
         }
     }
 
-    /** Counts by one, unless the goal is reached, and returns the count. */
-    private int step(LockLease lease, LeaderLatch latch, ConfigWatcher<Work> watcher) throws InterruptedException {
-        Optional<Entry> read = quorate.get(COUNT);
-        int count = read.map(CountingMember::number).orElse(0);
-        if (count >= GOAL) {
-            return count;
-        }
-        Duration pace = watcher.await(Duration.ofSeconds(30)).value().pace();
-        if (count >= GOAL / 4 && latch.hasLeadership() && !pace.equals(FASTER)) {
-            quorate.configPublisher("work").publish(ConfigUpdate.create().set("pace", FASTER.toMillis() + "ms"));
-            say("publishes a faster pace, as the leader of the work");
-        }
-        if (count >= GOAL / 2 && member.leader() == member.status().id()) {
-            offerToBeKilled(lease);
-        }
-        never.await(pace.toMillis(), TimeUnit.MILLISECONDS);
-        Bytes next = Bytes.utf8("" + (count + 1));
+    /** Reads the count, and writes the next number. Without the lock, two processes would write the same one. */
+    private int step(Quorate quorate, LockLease lease) throws InterruptedException {
+        int count = quorate.get(COUNT)
+                .map(entry ->
+                        Integer.parseInt(entry.optionalValue().orElseThrow().utf8()))
+                .orElse(0);
+        // The quorum refuses this write if the lease has ended by then.
         Commit.Builder write = Commit.builder().guard(lease.guard());
-        quorate.commit((read.isEmpty() ? write.create(COUNT, next) : write.update(COUNT, next)).build());
-        say(COUNTS + (count + 1) + " under token " + lease.token());
-        return count + 1;
+        if (count == KILL_AT && quorate.get(KILLED).isEmpty()) {
+            // The other members pass the lock on until the leader has it.
+            if (leads()) {
+                quorate.commit(write.create(KILLED, Bytes.EMPTY).build());
+                System.out.println(HOLDS + "with token " + lease.token() + ", and is the leader");
+                endOfInput.await();
+            }
+        } else if (count < GOAL && pause(200)) {
+            Bytes next = Bytes.utf8(Integer.toString(++count));
+            quorate.commit((count == 1 ? write.create(COUNT, next) : write.update(COUNT, next)).build());
+            System.out.println(COUNTS + count + " with token " + lease.token());
+        }
+        return count;
     }
 
-    /**
-     * The first member that leads the ensemble and holds the lock behind the half waits, once, for somebody to kill it.
-     */
-    private void offerToBeKilled(LockLease lease) throws InterruptedException {
-        if (quorate.get(HALFWAY).isEmpty()) {
-            quorate.commit(Commit.builder()
-                    .guard(lease.guard())
-                    .create(HALFWAY, Bytes.EMPTY)
-                    .build());
-            say(HOLDS + "under token " + lease.token() + " and leads the ensemble; for " + TIME_TO_KILL_SECONDS
-                    + " s it waits for kill -9 " + ProcessHandle.current().pid());
-            never.await(TIME_TO_KILL_SECONDS, TimeUnit.SECONDS);
+    private boolean leads() {
+        return member.leader() == member.status().id();
+    }
+
+    private void announceElections() {
+        boolean led = false;
+        while (pause(10)) {
+            boolean leads = leads();
+            if (leads && !led) {
+                System.out.println("is elected as the leader");
+            }
+            led = leads;
         }
     }
 
-    private static int number(Entry entry) {
-        return Integer.parseInt(entry.optionalValue().orElseThrow().utf8());
+    /** Waits, and returns whether this process should continue. */
+    private boolean pause(long millis) {
+        try {
+            return !endOfInput.await(millis, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
     }
 
-    private static void say(String what) {
-        System.out.println(what);
+    /** The input also ends if the parent process dies. */
+    private void readInput() {
+        try {
+            System.in.transferTo(OutputStream.nullOutputStream());
+        } catch (IOException e) {
+            System.out.println("cannot read its input: " + e);
+        } finally {
+            endOfInput.countDown();
+        }
     }
 
-    /** Ends this process when its parent process ends. */
-    private static void interruptAtEndOfInput(Thread main) {
-        Thread reader = new Thread(
-                () -> {
-                    try {
-                        System.in.transferTo(OutputStream.nullOutputStream());
-                    } catch (IOException e) {
-                        say("cannot read its input: " + e);
-                    } finally {
-                        main.interrupt();
-                    }
-                },
-                "input");
-        reader.setDaemon(true);
-        reader.start();
-    }
-
-    private static void announce(Leadership leadership) {
-        say("leads the work in term " + leadership.term());
-        leadership.onLost(cause -> say("lost the leadership of the work: " + cause.description()));
+    private static void inBackground(Runnable task) {
+        Thread thread = new Thread(task);
+        thread.setDaemon(true);
+        thread.start();
     }
 }

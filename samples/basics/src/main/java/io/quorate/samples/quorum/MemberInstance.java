@@ -11,9 +11,6 @@ import java.time.Duration;
 /** One of three or five instances of an application that form their own quorum. */
 public final class MemberInstance {
 
-    private MemberInstance() {}
-
-    /** Runs the instance whose properties are in a file. */
     public static void main(String[] args) throws IOException, InterruptedException {
         MemberOptions config = MemberOptions.load(Path.of(args.length == 0 ? "quorate.properties" : args[0]));
         try (EnsembleMember member = EnsembleMember.of(config).start()) {
@@ -22,15 +19,10 @@ public final class MemberInstance {
             }
             // After this time, the locks of a killed instance are free again.
             Quorate.Builder builder = Quorate.builder().sessionTimeout(Duration.ofSeconds(5));
-            try (Quorate quorate = builder.open(member.backend())) {
-                work(quorate);
+            try (Quorate quorate = builder.open(member.backend());
+                    LockLease lease = quorate.lock("report").acquire()) {
+                System.out.println("Writes the report under token " + lease.token());
             }
-        }
-    }
-
-    private static void work(Quorate quorate) throws InterruptedException {
-        try (LockLease lease = quorate.lock("report").acquire()) {
-            System.out.println("Writes the report under token " + lease.token());
         }
     }
 }

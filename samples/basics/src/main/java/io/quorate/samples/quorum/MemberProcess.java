@@ -29,9 +29,9 @@ final class MemberProcess implements AutoCloseable {
 
     static MemberProcess start(int id, Path properties, BlockingQueue<Line> lines) throws IOException {
         Process process = JavaProcess.builder(List.of(
-                        // The log lines that tell who leads the ensemble.
-                        "-Dorg.slf4j.simpleLogger.log.io.quorate.embedded.member.Protocol=info",
-                        ThreeProcesses.class.getName(),
+                        // Warnings about the killed member would interrupt the story.
+                        "-Dorg.slf4j.simpleLogger.defaultLogLevel=error",
+                        CountingMember.class.getName(),
                         properties.toString()))
                 .redirectErrorStream(true)
                 .start();
@@ -46,7 +46,7 @@ final class MemberProcess implements AutoCloseable {
         return "member " + id;
     }
 
-    /** Kills it as {@code kill -9} does: nothing in it has the time to say good-bye. */
+    /** Kills it as {@code kill -9} does, so that it releases nothing. */
     void kill() {
         JavaProcess.kill(process);
     }
@@ -71,7 +71,7 @@ final class MemberProcess implements AutoCloseable {
             }
             last = "has ended with exit status " + process.waitFor();
         } catch (IOException e) {
-            last = "cannot be heard any more: " + e;
+            last = "has unreadable output: " + e;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -4,7 +4,6 @@ import io.quorate.samples.quorum.MemberProcess.Line;
 import io.quorate.samples.support.MemberFiles;
 import io.quorate.samples.support.Timeline;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -17,13 +16,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Three processes with one member each are a quorum of their own, without any server, and count to thirty under one
- * lock. In the middle the process whose member leads is killed with SIGKILL while it holds the lock; the other two go
- * on.
+ * Three processes form a quorum without any server, and count under one lock. The leader is killed with SIGKILL while
+ * it holds the lock, and the other two continue.
  */
 public final class ThreeProcesses {
 
-    private static final int MEMBERS = 3;
+    static final int MEMBERS = 3;
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
     private final Timeline timeline = new Timeline();
@@ -35,24 +33,16 @@ public final class ThreeProcesses {
 
     private ThreeProcesses() {}
 
-    /**
-     * Runs the story, or one of its processes.
-     *
-     * @param args nothing for the story; the properties of a member to be that member, until the input ends
-     */
+    /** Starts the processes, prints what they do, and fails unless they count each number once. */
     public static void main(String[] args) throws Exception {
-        if (args.length > 1) {
-            throw new IllegalArgumentException("this sample takes the file with the properties of one member, not "
-                    + args.length + " arguments; without any it starts three processes by itself");
+        if (args.length > 0) {
+            throw new IllegalArgumentException("this sample takes no arguments: it starts a quorum of its own");
         }
-        if (args.length == 1) {
-            CountingMember.run(Path.of(args[0]));
-        } else {
-            new ThreeProcesses().run();
-        }
+        new ThreeProcesses().run();
     }
 
     private void run() throws Exception {
+        timeline.tell("demo", "starts three processes that count to %d under one lock", CountingMember.GOAL);
         try (MemberFiles files = MemberFiles.write(MEMBERS);
                 MemberProcess one = start(1, files);
                 MemberProcess two = start(2, files);
@@ -60,7 +50,7 @@ public final class ThreeProcesses {
             while (finished.size() < MEMBERS - 1) {
                 hear(next());
             }
-            // All at once, so that none waits for a quorum to say good-bye to.
+            // All at once, so that none waits for a quorum to close its session.
             for (MemberProcess member : List.of(one, two, three)) {
                 member.endInput();
             }
@@ -85,21 +75,27 @@ public final class ThreeProcesses {
 
     private void hear(Line line) {
         MemberProcess member = line.from();
-        timeline.tell(member.name(), line.text());
         if (line.isLast()) {
             ended.add(member);
             if (!member.equals(killed)
                     && !(finished.contains(member) && line.text().equals(MemberProcess.ENDED_WELL))) {
-                throw new IllegalStateException(member.name() + " " + line.text() + ", and nobody has killed it");
+                throw new IllegalStateException(member.name() + " " + line.text() + ", but was not killed");
             }
-        } else if (line.text().startsWith(CountingMember.HOLDS)) {
+        } else if (line.text().equals(CountingMember.DONE)) {
+            finished.add(member);
+        } else {
+            show(member, line.text());
+        }
+    }
+
+    private void show(MemberProcess member, String text) {
+        timeline.tell(member.name(), text);
+        if (text.startsWith(CountingMember.HOLDS)) {
             killed = member;
             member.kill();
-            timeline.tell("story", "kills %s with SIGKILL", member.name());
-        } else if (line.text().startsWith(CountingMember.COUNTS)) {
-            counted.add(Integer.valueOf(line.text().split(" ", -1)[1]));
-        } else if (line.text().equals(CountingMember.FINDS + CountingMember.GOAL)) {
-            finished.add(member);
+            timeline.tell("demo", "kills %s with SIGKILL; its lock is free when its session times out", member.name());
+        } else if (text.startsWith(CountingMember.COUNTS)) {
+            counted.add(Integer.valueOf(text.split(" ", -1)[1]));
         }
     }
 
@@ -110,6 +106,6 @@ public final class ThreeProcesses {
             throw new IllegalStateException("one process should have been killed, and each number up to "
                     + CountingMember.GOAL + " counted once, but these were: " + counted);
         }
-        timeline.tell("count", "is %d: nothing was lost, nothing happened twice", CountingMember.GOAL);
+        timeline.tell("demo", "has reached %d: nothing was lost, nothing happened twice", CountingMember.GOAL);
     }
 }

@@ -10,9 +10,6 @@ import org.apache.curator.retry.RetryNTimes;
 /** Lets Curator use three members in this process, and stops their leader. No ZooKeeper server runs. */
 public final class UnmodifiedClient {
 
-    private UnmodifiedClient() {}
-
-    /** Runs the sample. */
     public static void main(String[] args) throws Exception {
         try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.inMemory(3).start();
                 ZooKeeperPort port = ensemble.openZooKeeperPort();

@@ -1,11 +1,13 @@
 package io.quorate.samples.shard;
 
 import io.quorate.Quorate;
-import io.quorate.samples.support.SampleServer;
+import io.quorate.embedded.EmbeddedEnsemble;
+import io.quorate.embedded.ZooKeeperPort;
 import io.quorate.samples.support.Timeline;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A store of shopping carts in several processes, each of which serves some of its shards. A client finds the right one
@@ -19,26 +21,25 @@ public final class ShardedStore {
 
     private ShardedStore() {}
 
-    /**
-     * Runs the story.
-     *
-     * @param args the URI of a ZooKeeper server, such as {@code zookeeper://localhost:2181/samples}, or nothing to
-     *     start one here
-     */
+    /** Runs the story on a quorum in this process, which the instances reach through its ZooKeeper port. */
     public static void main(String[] args) throws Exception {
         Path directory = Files.createTempDirectory("quorate-store");
-        try (SampleServer server = SampleServer.of(args)) {
-            new ShardedStore().run(server, directory);
+        try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.inMemory(1).start();
+                ZooKeeperPort port = ensemble.openZooKeeperPort()) {
+            new ShardedStore().run("zookeeper://" + port.connectString() + "/samples?connectionTimeout=60s", directory);
         } finally {
-            SampleServer.deleteAtExit(directory);
+            try (Stream<Path> paths = Files.walk(directory)) {
+                // The files that are named last are deleted first.
+                paths.sorted().forEach(path -> path.toFile().deleteOnExit());
+            }
         }
     }
 
-    private void run(SampleServer server, Path directory) throws Exception {
-        try (StoreProcess ana = StoreProcess.start("ana", server, directory);
-                StoreProcess ben = StoreProcess.start("ben", server, directory);
-                StoreProcess cleo = StoreProcess.start("cleo", server, directory);
-                Quorate quorate = Quorate.builder().ownerName("client").open(server.uri());
+    private void run(String uri, Path directory) throws Exception {
+        try (StoreProcess ana = StoreProcess.start("ana", uri, directory);
+                StoreProcess ben = StoreProcess.start("ben", uri, directory);
+                StoreProcess cleo = StoreProcess.start("cleo", uri, directory);
+                Quorate quorate = Quorate.builder().ownerName("client").open(uri);
                 StoreClient store = new StoreClient(quorate)) {
             List.of(ana, ben, cleo).forEach(this::introduce);
             timeline.tell("client", "sees %s", store.awaitInstances(3));
@@ -47,7 +48,7 @@ public final class ShardedStore {
             timeline.tell("story", "kills ana with SIGKILL");
             fill(store, 50, 100);
             timeline.tell("client", "sees %s", store.awaitInstances(2));
-            try (StoreProcess dora = StoreProcess.start("dora", server, directory)) {
+            try (StoreProcess dora = StoreProcess.start("dora", uri, directory)) {
                 introduce(dora);
                 timeline.tell("client", "sees %s", store.awaitInstances(3));
                 ben.shutDown();

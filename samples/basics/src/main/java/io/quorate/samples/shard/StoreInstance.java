@@ -43,16 +43,16 @@ public final class StoreInstance {
     /**
      * Runs an instance until its input ends.
      *
-     * @param args its name, the URI of the backend, the timeout of its session, and the directory of the store
+     * @param args its name, the URI of the backend, and the directory of the store
      */
     public static void main(String[] args) throws Exception {
-        if (args.length != 4) {
+        if (args.length != 3) {
             throw new IllegalArgumentException(
-                    "an instance takes its name, the URI of a backend, a timeout and a directory; to see the story run "
+                    "an instance takes its name, the URI of a backend and a directory; to see the story run "
                             + ShardedStore.class.getName());
         }
-        Quorate.Builder builder = Quorate.builder().ownerName(args[0]).sessionTimeout(Duration.parse(args[2]));
-        new StoreInstance(Path.of(args[3])).run(args[1], builder);
+        Quorate.Builder builder = Quorate.builder().ownerName(args[0]).sessionTimeout(Duration.ofSeconds(6));
+        new StoreInstance(Path.of(args[2])).run(args[1], builder);
     }
 
     private void run(String uri, Quorate.Builder builder) throws Exception {

@@ -1,7 +1,6 @@
 package io.quorate.samples.shard;
 
 import io.quorate.samples.support.JavaProcess;
-import io.quorate.samples.support.SampleServer;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
@@ -19,13 +18,8 @@ final class StoreProcess implements AutoCloseable {
     }
 
     /** Starts an instance and does not wait until it serves. */
-    static StoreProcess start(String name, SampleServer server, Path directory) throws IOException {
-        Process process = JavaProcess.builder(List.of(
-                        StoreInstance.class.getName(),
-                        name,
-                        server.uri(),
-                        server.sessionTimeout().toString(),
-                        directory.toString()))
+    static StoreProcess start(String name, String uri, Path directory) throws IOException {
+        Process process = JavaProcess.builder(List.of(StoreInstance.class.getName(), name, uri, directory.toString()))
                 .redirectOutput(Redirect.INHERIT)
                 .redirectError(Redirect.INHERIT)
                 .start();

@@ -2,6 +2,7 @@ package io.quorate.samples.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.Quorate;
 import io.quorate.samples.support.Timeline;
 import io.quorate.support.postgres.PostgresServer;
 import org.junit.jupiter.api.AutoClose;
@@ -24,6 +25,15 @@ final class FencingSamplesTest {
 
     private static void assertStaleHolderIsRefused(Timeline timeline) {
         assertThat(String.join("\n", timeline.lines())).contains("the database refuses her write", "a balance of 110");
+    }
+
+    @Test
+    void exampleOnADataSourceReleasesItsLock() throws Exception {
+        PostgresLock.main(new String[] {SERVER.jdbcUrl()});
+
+        try (Quorate quorate = Quorate.open(SERVER.uri())) {
+            assertThat(quorate.lock("orders/42").tryAcquire()).isPresent();
+        }
     }
 
     @Test

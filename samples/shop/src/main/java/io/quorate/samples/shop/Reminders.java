@@ -29,7 +29,6 @@ class Reminders {
     @Scheduled(fixedRate = 10_000)
     @LeaderOnly("billing")
     void remind(Leadership leadership) {
-
         log.info("This instance reminds the customers who have not paid, in term {}", leadership.term());
     }
 }

@@ -42,8 +42,7 @@ class ReminderJobTest {
             first.restore();
             ensemble.clock().advance(Duration.ofSeconds(30));
 
-            // Its proof lasts as long as its session does without it, 15 seconds; then the other one leads, and goes
-            // on.
+            // The first leads until its session of 15 seconds has ended. Then the second continues.
             assertThat(sent)
                     .containsExactly(
                             "first 10",

@@ -1,0 +1,78 @@
+package io.quorate.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Checks that docs/compatibility.md names all packages, root keys and headings of the published modules. */
+final class CompatibilityPageTest {
+
+    private static final Path ROOT = Path.of("../..");
+
+    @Test
+    void everyPackageIsClassified() throws IOException {
+        String section =
+                find("(?s)\n## Packages\n(.*?)\n## ", page()).findFirst().orElseThrow();
+        Set<String> packages = new TreeSet<>();
+        for (Path module : publishedModules()) {
+            packages.addAll(findInSources("(?m)^package (.*);", module));
+        }
+        assertThat(find("`(io\\.quorate[a-z.]*)`", section)).containsExactlyInAnyOrderElementsOf(packages);
+    }
+
+    @Test
+    void everyRootKeyAndHeadingIsListed() throws IOException {
+        Set<String> expected = new TreeSet<>();
+        for (Path module : publishedModules()) {
+            if (!module.startsWith(ROOT.resolve("testing"))) {
+                expected.addAll(findInSources("(?m)^[^*\n]*Key\\.of\\(\"(/[^\"]+)\"\\)", module));
+                expected.addAll(findInSources("\"(quorate [a-z ]+ \\d+)\"", module));
+            }
+        }
+        String page = page();
+        assertThat(expected)
+                .contains("/locks", "quorate job 1")
+                .allMatch(name -> page.contains("`" + name + "`") || page.contains("`" + name + "/"));
+    }
+
+    private static String page() throws IOException {
+        return Files.readString(ROOT.resolve("docs/compatibility.md"));
+    }
+
+    private static List<Path> publishedModules() throws IOException {
+        List<Path> modules = new ArrayList<>();
+        for (String name : find("<module>(.*)</module>", Files.readString(ROOT.resolve("pom.xml")))
+                .toList()) {
+            Path module = ROOT.resolve(name);
+            if (Files.isDirectory(module.resolve("src/main/java"))
+                    && !Files.readString(module.resolve("pom.xml")).contains("<unpublished>true")) {
+                modules.add(module);
+            }
+        }
+        return modules;
+    }
+
+    private static List<String> findInSources(String regex, Path module) throws IOException {
+        List<String> found = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(module.resolve("src/main/java"))) {
+            for (Path file :
+                    files.filter(each -> each.toString().endsWith(".java")).toList()) {
+                find(regex, Files.readString(file)).forEach(found::add);
+            }
+        }
+        return found;
+    }
+
+    private static Stream<String> find(String regex, String text) {
+        return Pattern.compile(regex).matcher(text).results().map(match -> match.group(1));
+    }
+}

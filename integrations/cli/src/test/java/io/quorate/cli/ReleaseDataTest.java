@@ -1,0 +1,181 @@
+package io.quorate.cli;
+
+import static io.quorate.cli.OldInstance.LIMIT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.Bytes;
+import io.quorate.Commit;
+import io.quorate.Key;
+import io.quorate.Quorate;
+import io.quorate.SessionId;
+import io.quorate.backup.TransferRefusedException;
+import io.quorate.config.ConfigCodec;
+import io.quorate.config.ConfigEntries;
+import io.quorate.config.ConfigWatcher;
+import io.quorate.discovery.ServiceBalancer;
+import io.quorate.embedded.AlertKind;
+import io.quorate.embedded.EmbeddedEnsemble;
+import io.quorate.embedded.EnsembleMember;
+import io.quorate.spi.Backend;
+import io.quorate.spi.Backends;
+import io.quorate.support.Thorough;
+import io.quorate.support.postgres.PostgresServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.curator.test.TestingServer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Continues on the data that each release has written with {@link ReleaseWriter}. If a test fails, an upgrade would
+ * fail for users, too: change the code, and never the data.
+ */
+@Timeout(180)
+final class ReleaseDataTest {
+
+    @TempDir
+    private Path directory = Path.of("set by JUnit");
+
+    static List<Path> releases() throws IOException {
+        try (Stream<Path> folders = Files.list(ReleaseFiles.ROOT)) {
+            return folders.filter(Files::isDirectory).sorted().toList();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void memberContinuesOnItsDirectory(Path release) throws Exception {
+        ReleaseFiles.unpack(release.resolve("member.zip"), directory);
+        try (EnsembleMember member =
+                EnsembleMember.of(ReleaseFiles.member(directory).build()).start()) {
+            assertThat(member.awaitServing(LIMIT)).isTrue();
+            // A member that cannot read its snapshot may still recover from the log, but raises an alert.
+            assertThat(member.status().alerts()).doesNotContainKey(AlertKind.DAMAGED_FILES);
+            try (Quorate client = Quorate.open(member.backend())) {
+                assertThat(client.atomicLong("after-snapshot").get()).isEqualTo(1);
+                replaceOldInstance(client);
+            }
+        }
+    }
+
+    @Thorough
+    @ParameterizedTest
+    @MethodSource("releases")
+    void clientContinuesOnPostgres(Path release) throws Exception {
+        ReleaseFiles.unpack(release.resolve("postgres.zip"), directory);
+        try (PostgresServer server = PostgresServer.start()) {
+            server.query(Files.readString(directory.resolve("schema.sql")));
+            server.query(Files.readString(directory.resolve("rows.sql")));
+            try (Quorate client = Quorate.open(server.uri())) {
+                replaceOldInstance(client);
+            }
+        }
+    }
+
+    private static void replaceOldInstance(Quorate client) throws InterruptedException {
+        NewInstance instance = new NewInstance(client);
+        client.admin().endSession(instance.runBesideOldInstance()).join();
+        instance.takeOver();
+    }
+
+    @Thorough
+    @ParameterizedTest
+    @MethodSource("releases")
+    void clientContinuesOnZooKeeper(Path release) throws Exception {
+        ReleaseFiles.unpack(release.resolve("zookeeper.zip"), directory);
+        try (TestingServer server = new TestingServer(-1, directory.toFile());
+                Quorate client = Quorate.open("zookeeper://" + server.getConnectString() + "/shop")) {
+            NewInstance instance = new NewInstance(client);
+            SessionId old = instance.runBesideOldInstance();
+            // ZooKeeper lets no client end the session of another one.
+            Commit.Builder expiry = Commit.builder();
+            StoredEntries.of(client).stream()
+                    .filter(entry -> old.equals(entry.owner()))
+                    .forEach(entry -> expiry.delete(entry.key()));
+            client.commit(expiry.build());
+            instance.takeOver();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void clientContinuesOnARestoredBackup(Path release) throws Exception {
+        ReleaseFiles.unpack(release.resolve("files.zip"), directory);
+        try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.inMemory(1).start()) {
+            try (Quorate operator = Quorate.open(ensemble.backend())) {
+                operator.admin()
+                        .restore(
+                                directory.resolve("shop.backup"),
+                                ReleaseFiles.backupOptions().build());
+            }
+            try (Quorate client = Quorate.open(ensemble.backend())) {
+                new NewInstance(client).takeOver();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void watchersStartOnLastGoodFiles(Path release) throws Exception {
+        ReleaseFiles.unpack(release.resolve("files.zip"), directory);
+        try (Quorate client = Quorate.builder().openLazily("postgresql://app@127.0.0.1:1/down")) {
+            ConfigWatcher<ConfigEntries> limits = ConfigWatcher.builder("limits", ConfigCodec.raw())
+                    .lastGoodFile(directory.resolve("config.last-good"))
+                    .fallbackDelay(Duration.ZERO)
+                    .start(client);
+            ServiceBalancer cart = ServiceBalancer.builder("cart")
+                    .lastGoodFile(directory.resolve("service.last-good"))
+                    .fallbackDelay(Duration.ZERO)
+                    .start(client);
+
+            assertThat(limits.await(LIMIT).value().text("cart")).contains("10");
+            NewInstance.checkService(cart.await(LIMIT));
+        }
+    }
+
+    /** An instance of an earlier release that runs beside this one needs them. Further keys and fields are allowed. */
+    @Test
+    void keysAndFieldsOfAllReleasesAreStillWritten() throws Exception {
+        try (Backend backend = Backends.create("embedded:");
+                OldInstance present = new OldInstance(backend)) {
+            present.fill(directory);
+            Set<String> written = StoredEntries.forms(present.client);
+            for (Path release : releases()) {
+                assertThat(Files.readAllLines(release.resolve("entries.txt")))
+                        .isNotEmpty()
+                        .filteredOn(form -> !written.contains(form))
+                        .as("no longer written as in %s", release)
+                        .isEmpty();
+            }
+        }
+    }
+
+    /** The backup would miss the offset of that namespace, so its tokens could fall after a restore or a move. */
+    @Test
+    void backupRefusesANewerGenerationBelowIt() throws Exception {
+        try (Quorate client = Quorate.open("embedded:")) {
+            Key key = Key.of("/tenant/~generation");
+            Path file = directory.resolve("shop.backup");
+            client.commit(Commit.builder()
+                    .create(key, Bytes.utf8("quorate generation 2\n"))
+                    .build());
+            assertThatThrownBy(() -> client.admin().backup(file))
+                    .isInstanceOf(TransferRefusedException.class)
+                    .hasMessageContainingAll(key.toString(), "newer release");
+
+            client.commit(Commit.builder()
+                    .update(key, Bytes.utf8("a value of the user"))
+                    .build());
+            assertThat(client.admin().backup(file).entries()).isEqualTo(2);
+        }
+    }
+}

@@ -1,0 +1,61 @@
+package io.quorate.cli;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.Bytes;
+import io.quorate.backup.BackupOptions;
+import io.quorate.embedded.MemberOptions;
+import io.quorate.embedded.MemberSecurity;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import java.util.zip.ZipOutputStream;
+
+/** The folders with the data of releases. Directories are stored as archives, because logs are mostly zeros. */
+final class ReleaseFiles {
+
+    static final Path ROOT = Path.of("src/test/resources/releases");
+
+    private ReleaseFiles() {}
+
+    /** Returns the settings of the only member of a cluster. */
+    static MemberOptions.Builder member(Path directory) {
+        MemberSecurity key = new MemberSecurity.SharedKey(Bytes.utf8("the key of a cluster that only tests use"));
+        return MemberOptions.builder("shop", 1, Map.of(1, "127.0.0.1:0"), directory, key);
+    }
+
+    static BackupOptions.Builder backupOptions() {
+        return BackupOptions.builder()
+                .clock(InstantSource.fixed(OldInstance.START))
+                .clientsStopped(true);
+    }
+
+    static void pack(Path directory, Path archive) throws IOException {
+        try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(archive));
+                Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
+                out.putNextEntry(new ZipEntry(directory.relativize(file).toString()));
+                Files.copy(file, out);
+            }
+        }
+    }
+
+    /** Unpacks files that only their owner can use. Quorate refuses others, and git does not keep the mode. */
+    static void unpack(Path archive, Path directory) throws IOException {
+        try (ZipInputStream in = new ZipInputStream(Files.newInputStream(archive))) {
+            for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
+                Path file = directory.resolve(entry.getName());
+                Path parent = Files.createDirectories(requireNonNull(file.getParent()));
+                Files.copy(in, file);
+                Files.setPosixFilePermissions(parent, PosixFilePermissions.fromString("rwx------"));
+                Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+            }
+        }
+    }
+}

@@ -1,0 +1,27 @@
+package io.quorate.samples.discovery;
+
+import io.quorate.Quorate;
+import io.quorate.discovery.Endpoint;
+import io.quorate.discovery.ServiceBalancer;
+import io.quorate.discovery.ServiceRegistration;
+import java.time.Duration;
+
+/** Registers an instance of a service, and finds it as a caller does. */
+public final class FirstService {
+
+    public static void main(String[] args) throws InterruptedException {
+        String uri = args.length == 0 ? "embedded:" : args[0];
+        try (Quorate quorate = Quorate.open(uri);
+                ServiceBalancer payments = quorate.watchService("payments")) {
+            ServiceRegistration registration = ServiceRegistration.builder("payments", new Endpoint("10.0.0.7", 8080))
+                    .drainTime(Duration.ofMillis(100))
+                    .start(quorate);
+
+            payments.await(service -> !service.instances().isEmpty(), Duration.ofSeconds(10));
+            String answer = payments.call(endpoint -> "Pays at " + endpoint); // your request goes here
+            System.out.println(answer);
+
+            registration.close();
+        }
+    }
+}

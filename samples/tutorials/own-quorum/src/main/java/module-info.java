@@ -1,0 +1,3 @@
+module reports {
+    requires io.quorate.backend.embedded;
+}

@@ -1,0 +1,1 @@
+create table if not exists tutorial_invoices (number int);
