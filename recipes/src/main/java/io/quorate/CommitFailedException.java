@@ -111,7 +111,8 @@ public final class CommitFailedException extends QuorateException {
                 queue,
                 "no ticket was taken in " + queue + ": its entry '" + entry
                         + "' is no ticket that this release understands, but may be that of a"
-                        + " newer release or another program; upgrade this client, or delete the entry");
+                        + " newer release or of another program, such as Curator, which may hold the lock; upgrade this"
+                        + " client, or give it a namespace of its own. Delete the entry only if its owner is gone");
     }
 
     private static CommitFailedException failed(Reason reason, int index, Key key, String what) {

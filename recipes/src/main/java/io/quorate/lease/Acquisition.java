@@ -419,7 +419,7 @@ final class Acquisition<T> {
 
     private String describeBlockers() {
         return heldHere
-                ? "another lease of this client is ahead; leases are not re-entrant, a lock's asJavaLock() is"
+                ? "another lease of this client is ahead; leases are not re-entrant, one shared asJavaLock() is"
                 : "others hold it or wait for it";
     }
 }

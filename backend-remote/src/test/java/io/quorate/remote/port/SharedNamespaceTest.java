@@ -78,6 +78,7 @@ final class SharedNamespaceTest {
             for (Quorate client : List.of(own, remote)) {
                 assertThatThrownBy(() -> client.lock("report").tryAcquire())
                         .matches(Reason.FOREIGN_ENTRY::isReasonOf, "FOREIGN_ENTRY")
+                        .hasMessageContaining("a namespace of its own")
                         .hasMessageContaining("-lock-0000000000");
                 assertThatThrownBy(() -> client.lock("report").acquire())
                         .matches(Reason.FOREIGN_ENTRY::isReasonOf, "FOREIGN_ENTRY");

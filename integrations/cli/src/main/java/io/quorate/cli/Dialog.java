@@ -64,7 +64,8 @@ final class Dialog {
                     case WAITING_FOR_HOLDERS -> "waiting for clients to release their leases: " + count;
                     case DELETING -> "deleted " + count + " entries";
                     case RESTORING -> "wrote " + count + " entries";
-                    case WAITING_FOR_OLD_SESSIONS -> "waiting for the old leases to end: " + count + " s";
+                    case WAITING_FOR_OLD_SESSIONS ->
+                        "waiting for the old leases to end (see --clients-stopped): " + count + " s";
                 });
     }
 

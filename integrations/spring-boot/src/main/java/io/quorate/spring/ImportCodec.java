@@ -100,7 +100,8 @@ final class ImportCodec implements ConfigCodec<Map<String, String>> {
             } else if (isRead) {
                 keys.plain(key);
             } else if (!trial.wanted.find(property)) {
-                keys.unknown(key, "unknown key; no @Value and no @ConfigurationProperties uses it");
+                String as = property.equals(key) ? "" : " as " + property;
+                keys.unknown(key, "unknown key; no @Value and no @ConfigurationProperties uses it" + as);
             }
             areAllPlain &= isRead;
         }

@@ -297,6 +297,9 @@ final class ConfigImportTest {
 
         assertThat(shop.getBean(Prices.class).discount()).isEqualTo(5);
         assertThat(shop.getBean(Shipping.class).getMaxDays()).isEqualTo(6);
+        assertThatThrownBy(() -> operator.configPublisher("post")
+                        .publish(ConfigUpdate.create().set("shipping.max-days", "3")))
+                .hasMessageContaining("uses it as shipping.shipping.max-days");
     }
 
     @Test
