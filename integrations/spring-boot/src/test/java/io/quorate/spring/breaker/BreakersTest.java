@@ -15,6 +15,7 @@ import java.io.EOFException;
 import java.net.ConnectException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,16 +24,20 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
 import org.springframework.cloud.client.circuitbreaker.CircuitBreakerFactory;
 import org.springframework.cloud.client.circuitbreaker.Customizer;
 import org.springframework.cloud.client.circuitbreaker.NoFallbackAvailableException;
-import org.springframework.cloud.context.environment.EnvironmentManager;
+import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 
 final class BreakersTest {
+
+    private static final String BANK = "quorate.breakers.instances.bank.";
 
     private final ApplicationContextRunner application = new ApplicationContextRunner()
             .withConfiguration(
@@ -218,24 +223,30 @@ final class BreakersTest {
         });
     }
 
+    private static void changeBank(AssertableApplicationContext context, String option, String value) {
+        TestPropertyValues.of(BANK + option + "=" + value)
+                .applyTo(context.getEnvironment(), TestPropertyValues.Type.MAP, "changes");
+        context.publishEvent(new EnvironmentChangeEvent(context.getSourceApplicationContext(), Set.of(BANK + option)));
+    }
+
     @Test
     void runningBreakerFollowsValidChanges() {
         application
                 .withConfiguration(AutoConfigurations.of(ConfigurationPropertiesRebinderAutoConfiguration.class))
-                .withBean(EnvironmentManager.class)
                 .run(context -> {
                     CircuitBreaker breaker =
                             context.getBean(CircuitBreakers.class).get("bank");
-                    EnvironmentManager environment = context.getBean(EnvironmentManager.class);
-                    environment.setProperty("quorate.breakers.instances.bank.permitted-probes", "9");
+                    changeBank(context, "permitted-probes", "9");
                     assertThat(breaker.options().permittedProbes()).isEqualTo(9);
 
-                    environment.setProperty("quorate.breakers.instances.bank.permitted-probes", "0");
-                    environment.setProperty("quorate.breakers.instances.bank.typo", "1");
-                    environment.setProperty("quorate.breakers.instances.bank.permitted-probes", "8");
+                    changeBank(context, "permitted-probes", "0");
+                    changeBank(context, "typo", "1");
+                    changeBank(context, "permitted-probes", "8");
                     assertThat(breaker.options().permittedProbes()).isEqualTo(9);
 
-                    environment.reset();
+                    context.getEnvironment().getPropertySources().remove("changes");
+                    context.publishEvent(new EnvironmentChangeEvent(
+                            context.getSourceApplicationContext(), Set.of(BANK + "permitted-probes", BANK + "typo")));
                     assertThat(breaker.options().permittedProbes()).isEqualTo(3);
                 });
     }
