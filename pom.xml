@@ -45,8 +45,8 @@
     <module>integrations/shedlock</module>
     <module>integrations/spring-integration</module>
     <module>integrations/spring-boot</module>
-    <module>integrations/cli</module>
-    <module>integrations/inspector</module>
+    <module>tools/cli</module>
+    <module>tools/inspector</module>
   </modules>
 
   <properties>
@@ -72,13 +72,13 @@
     <!-- Tests cause failures on purpose, so loggers are off; -Dtest.log=debug turns them on. A test that reads a log names its logger in the
          simplelogger.properties of its module's test resources. -->
     <test.log>off</test.log>
-    <!-- A quick run prints no line for a class that passes, and tests one version of each framework. -->
-    <test.quick>true</test.quick>
+    <!-- Only the full tier repeats tests on a second version of a framework. -->
+    <test.oneVersion>true</test.oneVersion>
     <!-- The output of each test class goes to target/surefire-reports. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- The tag of the contract tests that this module's backends cannot run, and would skip. -->
     <test.unsupported>virtual-time</test.unsupported>
-    <test.excluded>thorough,${test.unsupported}</test.excluded>
+    <test.excluded>gate,full,${test.unsupported}</test.excluded>
     <!-- Most tests are over before the second compiler has paid for itself; it took more than half of the processors' time. The simulation of .ci/run uses
          both, and so do tests with -Dtest.jvm=-ea -->
     <test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm>
@@ -421,7 +421,7 @@
             <argLine>${test.jvm}</argLine>
             <forkCount>2</forkCount>
             <statelessTestsetInfoReporter>
-              <disable>${test.quick}</disable>
+              <disable>true</disable>
             </statelessTestsetInfoReporter>
             <excludedGroups>${test.excluded}</excludedGroups>
             <!-- A test that hangs is to fail with the place where it is, not to stop the build: none takes a third of these times. -->
@@ -606,16 +606,29 @@
       </build>
     </profile>
     <profile>
-      <!-- The gate sets QUORATE_THOROUGH. Every test then runs, and with all its seeds: see the annotation Thorough. -->
-      <id>thorough</id>
+      <!-- Each tier holds the one before it. CONTRIBUTING.md describes them. -->
+      <id>gate</id>
       <activation>
         <property>
-          <name>env.QUORATE_THOROUGH</name>
+          <name>env.QUORATE_TIER</name>
+          <value>gate</value>
         </property>
       </activation>
       <properties>
-        <test.excluded />
-        <test.quick>false</test.quick>
+        <test.excluded>full,${test.unsupported}</test.excluded>
+      </properties>
+    </profile>
+    <profile>
+      <id>full</id>
+      <activation>
+        <property>
+          <name>env.QUORATE_TIER</name>
+          <value>full</value>
+        </property>
+      </activation>
+      <properties>
+        <test.excluded>${test.unsupported}</test.excluded>
+        <test.oneVersion>false</test.oneVersion>
       </properties>
     </profile>
     <profile>

@@ -71,7 +71,7 @@
               <goal>test</goal>
             </goals>
             <configuration>
-              <skipTests>${test.quick}</skipTests>
+              <skipTests>${test.oneVersion}</skipTests>
               <test>QuorateLockProviderTest</test>
               <reportNameSuffix>${shedlock.oldest}</reportNameSuffix>
               <classpathDependencyExcludes>

@@ -294,7 +294,7 @@
               <goal>test</goal>
             </goals>
             <configuration>
-              <skipTests>${test.quick}</skipTests>
+              <skipTests>${test.oneVersion}</skipTests>
               <reportNameSuffix>spring-boot-${spring-boot.version}</reportNameSuffix>
               <excludes>
                 <exclude>**/ArchitectureTest.java</exclude>

@@ -52,7 +52,7 @@
               <goal>test</goal>
             </goals>
             <configuration>
-              <skipTests>${test.quick}</skipTests>
+              <skipTests>${test.oneVersion}</skipTests>
               <test>QuorateLockRegistryTest,QuorateLeaderInitiatorTest</test>
               <reportNameSuffix>${spring.integration.oldest}</reportNameSuffix>
               <classpathDependencyExcludes>

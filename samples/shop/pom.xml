@@ -159,7 +159,7 @@
               <goal>test</goal>
             </goals>
             <configuration>
-              <skipTests>${test.quick}</skipTests>
+              <skipTests>${test.oneVersion}</skipTests>
               <forkCount>1</forkCount>
               <reportNameSuffix>spring-boot-${spring-boot.oldest}</reportNameSuffix>
               <includes>

@@ -2,16 +2,14 @@ package io.quorate.embedded;
 
 import io.quorate.spi.testing.BackendContract;
 import io.quorate.spi.testing.BackendFixture;
-import io.quorate.support.Sampled;
-import io.quorate.support.Thorough;
+import io.quorate.support.Full;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The contract of backends on one member, in memory and on disk. */
-@Thorough
-@Sampled
+@Full
 final class OneMemberBackendTest {
 
     @Nested

@@ -12,8 +12,7 @@ import io.quorate.recipes.testing.HandleContract;
 import io.quorate.recipes.testing.Limit;
 import io.quorate.recipes.testing.RefusalContract;
 import io.quorate.spi.testing.BackendFixture;
-import io.quorate.support.Sampled;
-import io.quorate.support.Thorough;
+import io.quorate.support.Full;
 import io.quorate.testing.GrowthContract;
 import io.quorate.text.testing.ForeignTextContract;
 import org.junit.jupiter.api.Nested;
@@ -23,8 +22,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The contracts of recipes that need no failover, on one member in memory. */
-@Thorough
-@Sampled
+@Full
 final class OneMemberRecipesTest {
 
     @Nested

@@ -13,7 +13,7 @@ import io.quorate.spi.BackendView.Role;
 import io.quorate.support.CertificateAuthority;
 import io.quorate.support.CertificateAuthority.KeyFormat;
 import io.quorate.support.FreePorts;
-import io.quorate.support.Thorough;
+import io.quorate.support.Gate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members that all have the same settings. Each has a loopback address and a certificate of its own. */
-@Thorough
+@Gate
 @Timeout(240)
 @EnabledOnOs(OS.LINUX)
 final class PodsTest {

@@ -2,7 +2,7 @@ package io.quorate.embedded;
 
 import io.quorate.spi.testing.BackendContract;
 import io.quorate.spi.testing.BackendFixture;
-import io.quorate.support.Thorough;
+import io.quorate.support.Gate;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -16,7 +16,7 @@ final class QuorumBackendTest {
 
     /** The contract of backends on five durable members. */
     @Nested
-    @Thorough
+    @Gate
     final class FiveDurableMembers extends BackendContract {
 
         @TempDir

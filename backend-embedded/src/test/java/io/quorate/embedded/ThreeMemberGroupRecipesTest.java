@@ -7,13 +7,11 @@ import io.quorate.job.testing.ScheduledJobContract;
 import io.quorate.shard.testing.ShardContract;
 import io.quorate.shard.testing.ShardDeploymentContract;
 import io.quorate.shard.testing.ShardFailureContract;
-import io.quorate.support.Sampled;
-import io.quorate.support.Thorough;
+import io.quorate.support.Full;
 import org.junit.jupiter.api.Nested;
 
 /** The contracts of groups, discovery, shards and jobs on three members in memory. */
-@Thorough
-@Sampled
+@Full
 final class ThreeMemberGroupRecipesTest {
 
     @Nested

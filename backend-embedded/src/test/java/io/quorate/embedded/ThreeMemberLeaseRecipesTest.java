@@ -10,8 +10,8 @@ import io.quorate.lock.testing.RevocationContract;
 import io.quorate.lock.testing.SemaphoreContract;
 import io.quorate.recipes.testing.FirstUseContract;
 import io.quorate.spi.testing.BackendFixture;
-import io.quorate.support.Sampled;
-import io.quorate.support.Thorough;
+import io.quorate.support.Full;
+import io.quorate.support.Gate;
 import io.quorate.testing.QueueIsolationContract;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Nested;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The contracts of locks and leaders on three members. */
-@Sampled
+@Full
 final class ThreeMemberLeaseRecipesTest {
 
     @Nested
@@ -27,7 +27,7 @@ final class ThreeMemberLeaseRecipesTest {
 
     /** The contract of locks on three durable members. */
     @Nested
-    @Thorough
+    @Gate
     final class DurableLockSuite extends LockContract {
 
         @TempDir
@@ -44,38 +44,38 @@ final class ThreeMemberLeaseRecipesTest {
     }
 
     @Nested
-    @Thorough
+    @Gate
     final class ReadWriteLockSuite extends ReadWriteLockContract implements OnThreeMembers {}
 
     @Nested
-    @Thorough
+    @Gate
     final class MultiLockSuite extends MultiLockContract implements OnThreeMembers {}
 
     @Nested
-    @Thorough
+    @Gate
     final class SemaphoreSuite extends SemaphoreContract implements OnThreeMembers {}
 
     @Nested
-    @Thorough
+    @Gate
     final class RevocationSuite extends RevocationContract implements OnThreeMembers {}
 
     @Nested
-    @Thorough
+    @Gate
     final class QueueIsolationSuite extends QueueIsolationContract implements OnThreeMembers {}
 
     @Nested
-    @Thorough
+    @Gate
     final class FirstUseSuite extends FirstUseContract implements OnThreeMembers {}
 
     @Nested
-    @Thorough
+    @Gate
     final class LeaderElectionSuite extends LeaderElectionContract implements OnThreeMembers {}
 
     @Nested
-    @Thorough
+    @Gate
     final class LeaderLatchSuite extends LeaderLatchContract implements OnThreeMembers {}
 
     @Nested
-    @Thorough
+    @Gate
     final class LeaderWatcherSuite extends LeaderWatcherContract implements OnThreeMembers {}
 }

@@ -16,7 +16,7 @@ import io.quorate.spi.BackendView;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
-import io.quorate.support.Thorough;
+import io.quorate.support.Gate;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -52,7 +52,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members that know each other by certificates. */
 @Timeout(180)
-@Thorough
+@Gate
 class TlsMembersTest {
 
     private static final String PASSWORD = "changeit";

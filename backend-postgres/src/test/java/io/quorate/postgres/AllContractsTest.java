@@ -2,12 +2,10 @@ package io.quorate.postgres;
 
 import io.quorate.spi.testing.BackendFixture;
 import io.quorate.suite.testing.AllContracts;
-import io.quorate.support.Sampled;
-import io.quorate.support.Thorough;
+import io.quorate.support.Full;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-@Thorough
-@Sampled(except = "BackendSuite")
+@Full
 @ExtendWith(ProcessWideTestsRunAlone.class)
 final class AllContractsTest extends AllContracts {
 

@@ -26,7 +26,7 @@ import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
 import io.quorate.spi.kit.Exchange;
 import io.quorate.spi.testing.TcpProxy;
-import io.quorate.support.Thorough;
+import io.quorate.support.Gate;
 import io.quorate.support.postgres.PgBouncer;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -92,7 +92,7 @@ final class ConnectionsTest extends ServerTest {
     }
 
     @Test
-    @Thorough
+    @Gate
     void exhaustedPoolEndsNoLease() throws Exception {
         HikariDataSource pool = pool(3, true);
         Quorate client = client("a", pool);
@@ -162,7 +162,7 @@ final class ConnectionsTest extends ServerTest {
     }
 
     @Test
-    @Thorough
+    @Gate
     void silentListenerIsReplacedAndLosesNoChange() throws Exception {
         TcpProxy proxy = proxy();
         PostgresOptions options = PostgresOptions.builder()
@@ -198,7 +198,7 @@ final class ConnectionsTest extends ServerTest {
     }
 
     @Test
-    @Thorough
+    @Gate
     void hundredClientsSeeOneConfiguration() throws Exception {
         record Prices(int discount) {}
         List<ConfigWatcher<Prices>> watchers = new ArrayList<>();

@@ -9,7 +9,7 @@ import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.testing.TcpProxy;
-import io.quorate.support.Thorough;
+import io.quorate.support.Gate;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sessions end by the clients' monotonic clocks, whatever the server's clock does. */
-@Thorough
+@Gate
 final class ExpiryTest extends ServerTest {
 
     @Test

@@ -12,7 +12,7 @@ import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.testing.TcpProxy;
-import io.quorate.support.Thorough;
+import io.quorate.support.Gate;
 import io.quorate.support.postgres.PostgresServer;
 import java.io.IOException;
 import java.time.Duration;
@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Promotions and restores that lose confirmed writes. Tokens must still rise, and a lock must not have two holders. */
-@Thorough
+@Gate
 final class FailoverTest extends ServerTest {
 
     /** The server that clients reach through {@link #address}. */

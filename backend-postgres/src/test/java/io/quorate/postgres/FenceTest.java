@@ -21,7 +21,7 @@ import io.quorate.queue.TaskLease;
 import io.quorate.queue.TaskQueue;
 import io.quorate.spi.Backend;
 import io.quorate.spi.testing.TcpProxy;
-import io.quorate.support.Thorough;
+import io.quorate.support.Gate;
 import io.quorate.support.postgres.PgBouncer;
 import io.quorate.support.postgres.PostgresServer;
 import io.quorate.testing.AlteredBackend;
@@ -147,7 +147,7 @@ final class FenceTest extends ServerTest {
     }
 
     @Test
-    @Thorough
+    @Gate
     void healthyHolderCommitsAfterALongTransaction() throws Exception {
         Connection connection = protectedInsert(holder.lock("a").acquire());
         CompletableFuture<LockLease> next = rival().lock("a").acquireAsync();
@@ -160,7 +160,7 @@ final class FenceTest extends ServerTest {
     }
 
     @Test
-    @Thorough
+    @Gate
     void silentHolderLosesTheLockAtEachIsolationLevel() throws Exception {
         TcpProxy proxy = proxy();
         Quorate silent = client("silent", through(proxy));

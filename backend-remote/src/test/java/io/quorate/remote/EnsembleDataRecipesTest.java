@@ -8,15 +8,13 @@ import io.quorate.breaker.testing.GuardedBackendContract;
 import io.quorate.config.testing.ConfigContract;
 import io.quorate.queue.testing.TaskDeliveryContract;
 import io.quorate.queue.testing.TaskQueueContract;
-import io.quorate.support.Sampled;
-import io.quorate.support.Thorough;
+import io.quorate.support.Full;
 import io.quorate.value.testing.IdContract;
 import io.quorate.value.testing.ValueContract;
 import org.junit.jupiter.api.Nested;
 
 /** The contracts of configurations, breakers, values, queues and barriers on an ensemble of three ZooKeeper servers. */
-@Thorough
-@Sampled
+@Full
 final class EnsembleDataRecipesTest {
 
     @Nested

@@ -8,14 +8,12 @@ import io.quorate.lock.testing.MultiLockContract;
 import io.quorate.lock.testing.ReadWriteLockContract;
 import io.quorate.lock.testing.RevocationContract;
 import io.quorate.lock.testing.SemaphoreContract;
-import io.quorate.support.Sampled;
-import io.quorate.support.Thorough;
+import io.quorate.support.Full;
 import io.quorate.testing.QueueIsolationContract;
 import org.junit.jupiter.api.Nested;
 
 /** The contracts of locks and leaders on an ensemble of three ZooKeeper servers. */
-@Thorough
-@Sampled
+@Full
 final class EnsembleLeaseRecipesTest {
 
     @Nested

@@ -3,13 +3,11 @@ package io.quorate.remote;
 import io.quorate.leader.testing.LeaderLatchContract;
 import io.quorate.lock.testing.LockContract;
 import io.quorate.spi.testing.BackendContract;
-import io.quorate.support.Sampled;
-import io.quorate.support.Thorough;
+import io.quorate.support.Full;
 import org.junit.jupiter.api.Nested;
 
 /** The contracts on one embedded ensemble, with in-process clients and clients of its ZooKeeper port. */
-@Thorough
-@Sampled
+@Full
 final class MixedClientsTest {
 
     @Nested

@@ -2,13 +2,11 @@ package io.quorate.remote;
 
 import io.quorate.lock.testing.LockContract;
 import io.quorate.spi.testing.BackendContract;
-import io.quorate.support.Sampled;
-import io.quorate.support.Thorough;
+import io.quorate.support.Full;
 import org.junit.jupiter.api.Nested;
 
 /** The contracts on an embedded ensemble, where the first client of each test comes over the ZooKeeper port. */
-@Thorough
-@Sampled
+@Full
 final class MixedPortFirstTest {
 
     @Nested

@@ -13,15 +13,13 @@ import io.quorate.recipes.testing.Limit;
 import io.quorate.recipes.testing.RefusalContract;
 import io.quorate.remote.testing.ZooKeeperServers;
 import io.quorate.spi.testing.BackendFixture;
-import io.quorate.support.Sampled;
-import io.quorate.support.Thorough;
+import io.quorate.support.Full;
 import io.quorate.testing.GrowthContract;
 import io.quorate.text.testing.ForeignTextContract;
 import org.junit.jupiter.api.Nested;
 
 /** The contracts of recipes that need no failover, on a single ZooKeeper server. */
-@Thorough
-@Sampled
+@Full
 final class SingleServerRecipesTest {
 
     @Nested

@@ -7,14 +7,14 @@ import io.quorate.Quorate;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.mutation.testing.Mutants;
 import io.quorate.mutation.testing.MutatedClasses;
-import io.quorate.support.Thorough;
+import io.quorate.support.Gate;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@Thorough
+@Gate
 class EngineMutantsTest {
 
     @Test

@@ -2,8 +2,8 @@ package io.quorate.embedded.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.support.Gate;
 import io.quorate.support.Seeds;
-import io.quorate.support.Thorough;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Crashes a member at each of its effects in turn, in the scripts with three members. */
-@Thorough
+@Gate
 class ScriptSweepTest {
 
     /** Each commit sweeps every third effect. */

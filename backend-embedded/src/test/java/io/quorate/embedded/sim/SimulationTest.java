@@ -2,7 +2,7 @@ package io.quorate.embedded.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.support.Thorough;
+import io.quorate.support.Gate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SimulationTest {
 
     @Test
-    @Thorough
+    @Gate
     void allPropertiesHoldInRandomSchedules() {
         Simulation simulation = new Simulation(1);
         // The rarest event occurs in one schedule of 500. Without a limit, a check that is never reached would run for

@@ -3,12 +3,12 @@ package io.quorate.embedded.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.mutation.testing.Mutants;
-import io.quorate.support.Thorough;
+import io.quorate.support.Gate;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The tests must detect each mutant of the sources. */
-@Thorough
+@Gate
 class SourceMutantsTest {
 
     @Test

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.ZooKeeperPort;
 import io.quorate.remote.testing.ZooKeeperServers;
-import io.quorate.support.Thorough;
+import io.quorate.support.Gate;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
  * Sends the same random requests to a stock ZooKeeper server and to the port, from several sessions that lose their
  * connections.
  */
-@Thorough
+@Gate
 final class RandomComparisonTest {
 
     private static final int CLIENTS = 3;

@@ -17,7 +17,7 @@ import io.quorate.remote.ZooKeeperOptions;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
-import io.quorate.support.Thorough;
+import io.quorate.support.Gate;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The port for other machines protects the nodes of the clients in the member's process. */
 @Timeout(120)
 @SuppressWarnings("try") // Closing a ZooKeeper client can be interrupted, which fails the test.
-@Thorough
+@Gate
 final class TlsAccessTest {
 
     private static final String PASSWORD = "changeit";

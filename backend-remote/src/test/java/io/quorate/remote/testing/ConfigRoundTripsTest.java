@@ -13,7 +13,7 @@ import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigEntries;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
-import io.quorate.support.Thorough;
+import io.quorate.support.Gate;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
@@ -111,7 +111,7 @@ class ConfigRoundTripsTest {
 
     /** Prints how long both take for 10,000 leaves. How fast a machine is, is nothing to assert. */
     @Test
-    @Thorough
+    @Gate
     void loadOfTenThousandLeavesIsMeasuredBesideCurators() throws Exception {
         publish("many", groups(100, 100));
         try (Quorate client = openQuorate(requireNonNull(servers).connectString(), Key.of("many"));

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.Quorate;
 import io.quorate.embedded.testing.Faults;
 import io.quorate.embedded.testing.QuorateTest;
-import io.quorate.support.Thorough;
+import io.quorate.support.Gate;
 import java.time.Duration;
 import java.util.Optional;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeAll;
 
 /** Runs the contract that ShedLock publishes for providers. Some of its tests end with the lock held. */
 @QuorateTest(checkLeaks = false, sessionTimeoutMillis = 60_000)
-@Thorough
+@Gate
 final class ShedLockContractTest extends AbstractExtensibleLockProviderIntegrationTest {
 
     private final QuorateLockProvider provider;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.Quorate;
 import io.quorate.mutation.testing.Mutants;
 import io.quorate.mutation.testing.MutatedClasses;
+import io.quorate.support.Gate;
 import io.quorate.support.Seeds;
-import io.quorate.support.Thorough;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,7 +42,7 @@ final class SharedBreakerSimulationTest {
     /** A check that cannot fail proves nothing. */
     @ParameterizedTest
     @MethodSource("mistakes")
-    @Thorough
+    @Gate
     void everyMutantIsCaught(Mistake mistake) throws Exception {
         MutatedClasses classes = MutatedClasses.with(List.of(mistake.mutation), Quorate.class);
 

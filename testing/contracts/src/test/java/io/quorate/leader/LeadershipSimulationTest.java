@@ -2,7 +2,7 @@ package io.quorate.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.support.Thorough;
+import io.quorate.support.Gate;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * At most one candidate leads at any instant, whatever happens to them, and somebody leads once it has stopped
  * happening.
  */
-@Thorough
+@Gate
 final class LeadershipSimulationTest {
 
     private static final int SEEDS = 30;

@@ -10,7 +10,7 @@ import io.quorate.linearizability.testing.Verdict;
 import io.quorate.linearizability.testing.VersionedStore;
 import io.quorate.linearizability.testing.VersionedStore.Input;
 import io.quorate.linearizability.testing.VersionedStore.Output;
-import io.quorate.support.Thorough;
+import io.quorate.support.Gate;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A checker is worth what it rejects: long correct histories pass, and none passes after one small wrong was done to
  * it.
  */
-@Thorough
+@Gate
 class MutatedHistoriesTest {
 
     private static final int CASES = 60;

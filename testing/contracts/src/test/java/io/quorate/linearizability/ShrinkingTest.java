@@ -11,13 +11,13 @@ import io.quorate.linearizability.testing.Verdict;
 import io.quorate.linearizability.testing.VersionedStore;
 import io.quorate.linearizability.testing.VersionedStore.Input;
 import io.quorate.linearizability.testing.VersionedStore.Output;
-import io.quorate.support.Thorough;
+import io.quorate.support.Gate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-@Thorough
+@Gate
 class ShrinkingTest {
 
     private final LinearizabilityChecker<Input, Output> checker = LinearizabilityChecker.of(VersionedStore.registers());

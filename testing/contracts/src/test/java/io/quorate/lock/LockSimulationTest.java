@@ -2,7 +2,7 @@ package io.quorate.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.support.Thorough;
+import io.quorate.support.Gate;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Those who hold a lock at one instant are allowed to together, whatever happens to them and to the queue, and every
  * user is granted in the end.
  */
-@Thorough
+@Gate
 final class LockSimulationTest {
 
     private static final int SEEDS = 30;

@@ -3,8 +3,8 @@ package io.quorate.spi;
 import io.quorate.spi.testing.BackendContract;
 import io.quorate.spi.testing.BackendFixture;
 import io.quorate.spi.testing.ModelFixture;
+import io.quorate.support.Gate;
 import io.quorate.support.Seeds;
-import io.quorate.support.Thorough;
 import java.time.Duration;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The model keeps the contract whatever the interleaving. */
 @ParameterizedClass(name = "seed {0}")
 @MethodSource("seeds")
-@Thorough
+@Gate
 class ModelBackendUnderManySeedsContractTest extends BackendContract {
 
     private static final Duration JITTER = Duration.ofMillis(15);

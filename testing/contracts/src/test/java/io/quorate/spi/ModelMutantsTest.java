@@ -10,14 +10,14 @@ import io.quorate.spi.testing.BackendContract;
 import io.quorate.spi.testing.BackendFixture;
 import io.quorate.spi.testing.ModelBackend;
 import io.quorate.spi.testing.ModelFixture;
-import io.quorate.support.Thorough;
+import io.quorate.support.Gate;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Shows that the backend contract can fail: it must detect every {@link ModelMutant}. */
-@Thorough
+@Gate
 class ModelMutantsTest {
 
     /** The contract on the model of this class's loader. Nested, so that no build runs it as a test of its own. */

@@ -8,8 +8,7 @@ import java.util.stream.LongStream;
  * Seeds for tests that search for failures in random schedules. Tests that pin a known failure name their seeds
  * themselves.
  *
- * <p>A run is quick unless the environment variable {@code QUORATE_THOROUGH} is set, as it is in the gate. The gate
- * also sets {@code QUORATE_SAMPLE}, and then takes three eighths of the seeds, other ones for each commit.
+ * <p>The full tier runs all seeds of a test. The other tiers run the first eighth, which is the same for each commit.
  */
 public final class Seeds {
 
@@ -20,46 +19,34 @@ public final class Seeds {
     private static final boolean HAS_A_MISTAKE =
             Seeds.class.getClassLoader().getClass().getName().equals(MutatedClasses.class.getName());
 
-    private static final boolean IS_THOROUGH = System.getenv("QUORATE_THOROUGH") != null;
+    private static final boolean IS_FULL_TIER = "full".equals(System.getenv("QUORATE_TIER"));
 
-    private static final boolean IS_SAMPLE =
-            !System.getenv().getOrDefault("QUORATE_SAMPLE", "").isEmpty();
-
-    /** A thorough run tries so many times as many seeds as a quick one. */
-    private static final int THOROUGH_FACTOR = 8;
+    /** The full tier tries so many times as many seeds as the others. */
+    private static final int FULL_FACTOR = 8;
 
     private Seeds() {}
 
-    /**
-     * Returns the first seed: that of the environment variable {@code QUORATE_SEED}, which the gate derives from the
-     * commit, or 1.
-     */
+    /** Returns the first seed, which is 1 unless the environment variable {@code QUORATE_SEED} names another. */
     public static long first() {
         return Long.parseLong(System.getenv().getOrDefault("QUORATE_SEED", "1"));
     }
 
     /**
      * Returns the seeds under which each test of a contract runs on the model: as many as the environment variable
-     * {@code QUORATE_SEEDS} says, or else one in a quick run and eight in a thorough one.
+     * {@code QUORATE_SEEDS} says, or else eight in the full tier and one in the others.
      */
     public static LongStream ofContracts() {
         String count = System.getenv("QUORATE_SEEDS");
-        if (count == null && IS_SAMPLE) {
-            return stream(THOROUGH_FACTOR).map(seed -> 1 + Math.floorMod(seed, THOROUGH_FACTOR));
-        }
-        return LongStream.rangeClosed(1, count == null ? ofThisRun(THOROUGH_FACTOR) : Long.parseLong(count));
+        return LongStream.rangeClosed(1, count == null ? ofThisRun(FULL_FACTOR) : Long.parseLong(count));
     }
 
-    /** Returns so many seeds, from the first on; a quick run takes an eighth of them. */
+    /** Returns so many seeds, from the first on, or an eighth of them outside the full tier. */
     public static LongStream stream(int count) {
         return LongStream.range(first(), first() + ofThisRun(count));
     }
 
     private static int ofThisRun(int count) {
-        if (HAS_A_MISTAKE || (IS_THOROUGH && !IS_SAMPLE)) {
-            return count;
-        }
-        return Math.max(1, count * (IS_SAMPLE ? 3 : 1) / THOROUGH_FACTOR);
+        return HAS_A_MISTAKE || IS_FULL_TIER ? count : Math.max(1, count / FULL_FACTOR);
     }
 
     /**

@@ -3,14 +3,14 @@ package io.quorate.embedded.sim.recipes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.mutation.testing.Mutants;
-import io.quorate.support.Thorough;
+import io.quorate.support.Gate;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The schedules must detect the classic mistakes of recipes. {@code .ci/source-mutants} runs all of them. */
-@Thorough
+@Gate
 class RecipeMutantsTest {
 
     private static final List<RecipeBug> CLASSICAL = List.of(

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.quorate.embedded.EmbeddedEnsemble;
-import io.quorate.support.Thorough;
+import io.quorate.support.Gate;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -175,7 +175,7 @@ class LogToolDirectoriesTest {
     /** Left to the gate, because the superuser skips it, and Maven warns of each skipped test. */
     @Test
     @DisabledOnOs(OS.WINDOWS)
-    @Thorough
+    @Gate
     void unreadableDirectoryIsRefused() throws IOException {
         Path closed = Files.createDirectory(parent.resolve("closed"));
         Files.setPosixFilePermissions(closed, PosixFilePermissions.fromString("---------"));

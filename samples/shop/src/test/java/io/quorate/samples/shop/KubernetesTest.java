@@ -12,8 +12,7 @@ import io.quorate.samples.shop.Kubelet.Pod;
 import io.quorate.spi.BackendView;
 import io.quorate.spring.ClusterScheduled;
 import io.quorate.support.FreePorts;
-import io.quorate.support.Sampled;
-import io.quorate.support.Thorough;
+import io.quorate.support.Full;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -42,8 +41,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Plays the published manifest with processes, under load. A failed test keeps the logs of its pods. */
-@Thorough
-@Sampled
+@Full
 @Timeout(1200)
 @EnabledOnOs(OS.LINUX)
 final class KubernetesTest {

@@ -7,13 +7,13 @@ import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.mutation.testing.Mutants;
 import io.quorate.mutation.testing.MutatedClasses;
 import io.quorate.mutation.testing.Mutation;
-import io.quorate.support.Thorough;
+import io.quorate.support.Gate;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** The tests in virtual time must detect each mutant of a session's timeout. */
-@Thorough
+@Gate
 class SessionMutantsTest {
 
     /** Mistakes in the engine. */

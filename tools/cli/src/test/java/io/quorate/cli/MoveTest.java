@@ -10,8 +10,7 @@ import io.quorate.QuorateException;
 import io.quorate.cli.TestBackends.Kind;
 import io.quorate.lease.LockLease;
 import io.quorate.postgres.PostgresFence;
-import io.quorate.support.Sampled;
-import io.quorate.support.Thorough;
+import io.quorate.support.Full;
 import io.quorate.support.postgres.PostgresServer;
 import java.net.URI;
 import java.nio.file.Path;
@@ -34,8 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Moves between all kinds of backends. */
 @Timeout(180)
-@Thorough
-@Sampled
+@Full
 final class MoveTest {
 
     @AutoClose

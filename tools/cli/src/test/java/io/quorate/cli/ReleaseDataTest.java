@@ -19,7 +19,7 @@ import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.EnsembleMember;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Backends;
-import io.quorate.support.Thorough;
+import io.quorate.support.Gate;
 import io.quorate.support.postgres.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -67,7 +67,7 @@ final class ReleaseDataTest {
         }
     }
 
-    @Thorough
+    @Gate
     @ParameterizedTest
     @MethodSource("releases")
     void clientContinuesOnPostgres(Path release) throws Exception {
@@ -87,7 +87,7 @@ final class ReleaseDataTest {
         instance.takeOver();
     }
 
-    @Thorough
+    @Gate
     @ParameterizedTest
     @MethodSource("releases")
     void clientContinuesOnZooKeeper(Path release) throws Exception {

@@ -9,7 +9,7 @@ import io.quorate.embedded.EnsembleMember;
 import io.quorate.embedded.MemberOptions;
 import io.quorate.embedded.MemberSecurity;
 import io.quorate.embedded.ZooKeeperPortOptions;
-import io.quorate.support.Thorough;
+import io.quorate.support.Gate;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the command against real ports that demand a certificate or a password. */
-@Thorough
+@Gate
 final class CredentialsTest {
 
     private static final String PASSWORD = "hunter2";

@@ -13,7 +13,7 @@ import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.lease.LockLease;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
-import io.quorate.support.Thorough;
+import io.quorate.support.Gate;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,7 +47,7 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * <p>Skipped where Chromium and its driver are not on the path.
  */
-@Thorough
+@Gate
 final class InspectorPageTest {
 
     private static final Duration WAIT_LIMIT = Duration.ofMinutes(1);

@@ -16,8 +16,7 @@ import io.quorate.lease.LockLease;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
-import io.quorate.support.Sampled;
-import io.quorate.support.Thorough;
+import io.quorate.support.Full;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,8 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Backups and restores on all kinds of backends. */
 @Timeout(180)
-@Thorough
-@Sampled
+@Full
 final class RestoreTest {
 
     private static final int ACCOUNTS = 3_000;

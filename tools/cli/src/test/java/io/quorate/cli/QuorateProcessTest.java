@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.quorate.Quorate;
 import io.quorate.lease.LockLease;
 import io.quorate.support.FreePorts;
-import io.quorate.support.Thorough;
+import io.quorate.support.Gate;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.URI;
@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the command as shell scripts do: in processes of its own, on a ZooKeeper server. */
-@Thorough
+@Gate
 final class QuorateProcessTest {
 
     @SuppressWarnings("NullAway.Init")

@@ -15,7 +15,7 @@
   <description>A web page that shows who holds which lock, who leads, and which instance runs which configuration.</description>
 
   <properties>
-    <!-- mvn -pl integrations/inspector -am test-compile exec:java shows a page to try. -->
+    <!-- mvn -pl tools/inspector -am test-compile exec:java shows a page to try. -->
     <exec.skip>false</exec.skip>
     <exec.mainClass>io.quorate.inspector.InspectorDemo</exec.mainClass>
     <exec.classpathScope>test</exec.classpathScope>

@@ -14,8 +14,7 @@ import io.quorate.Quorate;
 import io.quorate.cli.TestBackends.Kind;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
-import io.quorate.support.Sampled;
-import io.quorate.support.Thorough;
+import io.quorate.support.Full;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -36,8 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Kills the commands at random points, and fills their disks. {@code QUORATE_KILLS} sets the number of kills for each
  * command.
  */
-@Thorough
-@Sampled
+@Full
 @Timeout(1800)
 final class InterruptedCommandsTest {
 
