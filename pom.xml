@@ -34,7 +34,7 @@
   <!-- These are published. The profile "development" has the others. -->
   <modules>
     <module>recipes</module>
-    <module>testing/contracts</module>
+    <module>testing/backend-kit</module>
     <module>backend-embedded</module>
     <module>backend-postgres</module>
     <module>testing/junit</module>
@@ -133,7 +133,12 @@
       </dependency>
       <dependency>
         <groupId>io.quorate</groupId>
-        <artifactId>quorate-contracts</artifactId>
+        <artifactId>quorate-backend-kit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
+        <artifactId>quorate-recipe-tests</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -574,6 +579,8 @@
       <modules>
         <module>testing/support</module>
         <module>testing/postgres</module>
+        <module>testing/recipes</module>
+        <module>testing/system</module>
         <module>samples/basics</module>
         <module>samples/testing</module>
         <module>samples/shop</module>

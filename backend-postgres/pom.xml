@@ -99,7 +99,7 @@
       <dependencies>
         <dependency>
           <groupId>io.quorate</groupId>
-          <artifactId>quorate-contracts</artifactId>
+          <artifactId>quorate-recipe-tests</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>

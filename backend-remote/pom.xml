@@ -74,74 +74,6 @@
         </configuration>
       </plugin>
       <plugin>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- Clients of other versions, which the test loads beside that of this module. -->
-            <id>zookeeper-clients</id>
-            <phase>generate-test-resources</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>org.apache.zookeeper</groupId>
-                  <artifactId>zookeeper</artifactId>
-                  <version>3.5.10</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.zookeeper</groupId>
-                  <artifactId>zookeeper-jute</artifactId>
-                  <version>3.5.10</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.zookeeper</groupId>
-                  <artifactId>zookeeper</artifactId>
-                  <version>3.6.4</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.zookeeper</groupId>
-                  <artifactId>zookeeper-jute</artifactId>
-                  <version>3.6.4</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.zookeeper</groupId>
-                  <artifactId>zookeeper</artifactId>
-                  <version>3.7.2</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.zookeeper</groupId>
-                  <artifactId>zookeeper-jute</artifactId>
-                  <version>3.7.2</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.zookeeper</groupId>
-                  <artifactId>zookeeper</artifactId>
-                  <version>3.8.4</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.zookeeper</groupId>
-                  <artifactId>zookeeper-jute</artifactId>
-                  <version>3.8.4</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.zookeeper</groupId>
-                  <artifactId>zookeeper</artifactId>
-                  <version>3.10.0</version>
-                </artifactItem>
-                <artifactItem>
-                  <groupId>org.apache.zookeeper</groupId>
-                  <artifactId>zookeeper-jute</artifactId>
-                  <version>3.10.0</version>
-                </artifactItem>
-              </artifactItems>
-              <outputDirectory>${project.build.directory}/zookeeper-clients</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <archive>
@@ -167,7 +99,7 @@
       <dependencies>
         <dependency>
           <groupId>io.quorate</groupId>
-          <artifactId>quorate-contracts</artifactId>
+          <artifactId>quorate-recipe-tests</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>
@@ -175,19 +107,23 @@
           <artifactId>quorate-test-support</artifactId>
           <scope>test</scope>
         </dependency>
-        <dependency>
-          <!-- Its ZooKeeper port is compared with a ZooKeeper server. -->
-          <groupId>io.quorate</groupId>
-          <artifactId>quorate-backend-embedded</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <!-- Its classes for tests with ZooKeeper clients are tested with such clients. -->
-          <groupId>io.quorate</groupId>
-          <artifactId>quorate-testing</artifactId>
-          <scope>test</scope>
-        </dependency>
       </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- The tests in testing/system use the servers, the proxy and the fixture of this module's tests. -->
+                <id>fixtures</id>
+                <goals>
+                  <goal>test-jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

@@ -40,7 +40,7 @@
       </dependency>
       <dependency>
         <groupId>io.quorate</groupId>
-        <artifactId>quorate-contracts</artifactId>
+        <artifactId>quorate-backend-kit</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

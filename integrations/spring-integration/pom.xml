@@ -103,7 +103,7 @@
         </dependency>
         <dependency>
           <groupId>io.quorate</groupId>
-          <artifactId>quorate-contracts</artifactId>
+          <artifactId>quorate-recipe-tests</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>

@@ -1,5 +1,0 @@
-/** Compares the ZooKeeper port of the embedded engine with a stock ZooKeeper server. */
-@NullMarked
-package io.quorate.remote.port;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,157 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.quorate</groupId>
+    <artifactId>quorate-parent</artifactId>
+    <version>0.1.0</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>quorate-recipe-tests</artifactId>
+
+  <name>Quorate recipe tests</name>
+  <description>The contracts of the recipes, which each backend runs, and all tests of the recipes on the model backend.</description>
+
+  <properties>
+    <unpublished>true</unpublished>
+    <test.unsupported>real-time</test.unsupported>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-backend-kit</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+    </dependency>
+
+    <!-- The suites are tests, so JUnit and its companions are ordinary dependencies here. -->
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-test-support</artifactId>
+    </dependency>
+  </dependencies>
+
+  <profiles>
+    <profile>
+      <!-- Mutation testing of the recipes with PIT. Run it with .ci/mutate, which also lists the survivors. -->
+      <id>mutate</id>
+      <properties>
+        <mutate.classes>io.quorate.*</mutate.classes>
+        <mutate.tests>io.quorate.*Test</mutate.tests>
+        <mutate.threads>2</mutate.threads>
+        <mutate.reports>${project.build.directory}/pit-reports</mutate.reports>
+      </properties>
+      <dependencyManagement>
+        <dependencies>
+          <dependency>
+            <!-- Both versions of Jackson share these. -->
+            <groupId>com.fasterxml.jackson.core</groupId>
+            <artifactId>jackson-annotations</artifactId>
+            <version>2.23</version>
+          </dependency>
+        </dependencies>
+      </dependencyManagement>
+      <dependencies>
+        <!-- For the unit tests of the recipes, where these are optional. -->
+        <dependency>
+          <groupId>com.fasterxml.jackson.core</groupId>
+          <artifactId>jackson-databind</artifactId>
+          <version>${jackson2.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>tools.jackson.core</groupId>
+          <artifactId>jackson-databind</artifactId>
+          <version>${jackson3.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <version>1.30.2</version>
+            <dependencies>
+              <dependency>
+                <groupId>org.pitest</groupId>
+                <artifactId>pitest-junit5-plugin</artifactId>
+                <version>1.2.3</version>
+              </dependency>
+            </dependencies>
+            <executions>
+              <execution>
+                <id>mutate</id>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>mutationCoverage</goal>
+                </goals>
+                <configuration>
+                  <!-- The mutated classes and their unit tests are in the module of the recipes, the contracts are here. -->
+                  <crossModule>true</crossModule>
+                  <additionalClasspathElements>
+                    <element>${maven.multiModuleProjectDirectory}/recipes/target/test-classes</element>
+                  </additionalClasspathElements>
+                  <targetClasses>${mutate.classes}</targetClasses>
+                  <excludedClasses>
+                    <class>io.quorate.testing.*</class>
+                    <class>io.quorate.*.testing.*</class>
+                    <class>io.quorate.support.*</class>
+                  </excludedClasses>
+                  <targetTests>${mutate.tests}</targetTests>
+                  <!-- Slow tests, and tests of the test tools. -->
+                  <excludedTestClasses>
+                    <class>*.ArchitectureTest</class>
+                    <class>*.ModelRefusalContractTest</class>
+                    <class>*.ModelBackend*</class>
+                    <class>io.quorate.linearizability.*</class>
+                    <class>io.quorate.text.*</class>
+                  </excludedTestClasses>
+                  <excludedGroups>
+                    <group>thorough</group>
+                    <group>real-time</group>
+                  </excludedGroups>
+                  <avoidCallsTo>
+                    <package>org.slf4j</package>
+                  </avoidCallsTo>
+                  <!-- Tests in virtual time take milliseconds, so a mutant that needs this much longer is in an endless loop. A new JVM needs seconds. -->
+                  <timeoutConstant>8000</timeoutConstant>
+                  <timeoutFactor>2</timeoutFactor>
+                  <threads>${mutate.threads}</threads>
+                  <verbosity>NO_SPINNER</verbosity>
+                  <parseSurefireConfig>false</parseSurefireConfig>
+                  <jvmArgs>
+                    <arg>-XX:TieredStopAtLevel=1</arg>
+                    <arg>-XX:+UseSerialGC</arg>
+                    <arg>-Xmx1g</arg>
+                    <arg>-Dorg.slf4j.simpleLogger.defaultLogLevel=off</arg>
+                    <arg>-Djunit.jupiter.extensions.autodetection.enabled=true</arg>
+                    <arg>-Djunit.jupiter.extensions.autodetection.include=*.PitDryDiscovery</arg>
+                  </jvmArgs>
+                  <reportsDirectory>${mutate.reports}</reportsDirectory>
+                  <outputFormats>
+                    <format>XML</format>
+                    <format>HTML</format>
+                  </outputFormats>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
+</project>

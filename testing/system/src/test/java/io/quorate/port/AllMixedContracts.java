@@ -1,0 +1,314 @@
+package io.quorate.port;
+
+import io.quorate.barrier.testing.BarrierContract;
+import io.quorate.barrier.testing.BarrierDeploymentContract;
+import io.quorate.barrier.testing.LatchContract;
+import io.quorate.breaker.testing.CircuitBreakerContract;
+import io.quorate.breaker.testing.GuardedBackendContract;
+import io.quorate.config.testing.ConfigContract;
+import io.quorate.discovery.testing.DiscoveryContract;
+import io.quorate.group.testing.GroupContract;
+import io.quorate.group.testing.LeaderWatcherContract;
+import io.quorate.job.testing.JobDeploymentContract;
+import io.quorate.job.testing.ScheduledJobContract;
+import io.quorate.leader.testing.LeaderElectionContract;
+import io.quorate.leader.testing.LeaderLatchContract;
+import io.quorate.lock.testing.LockContract;
+import io.quorate.lock.testing.MultiLockContract;
+import io.quorate.lock.testing.ReadWriteLockContract;
+import io.quorate.lock.testing.RevocationContract;
+import io.quorate.lock.testing.SemaphoreContract;
+import io.quorate.queue.testing.TaskDeliveryContract;
+import io.quorate.queue.testing.TaskQueueContract;
+import io.quorate.recipes.testing.CallbackExecutorContract;
+import io.quorate.recipes.testing.CatalogContract;
+import io.quorate.recipes.testing.EntryWatcherContract;
+import io.quorate.recipes.testing.FinishedLeaseContract;
+import io.quorate.recipes.testing.FirstUseContract;
+import io.quorate.shard.testing.ShardContract;
+import io.quorate.spi.testing.BackendContract;
+import io.quorate.spi.testing.BackendFixture;
+import io.quorate.testing.GrowthContract;
+import io.quorate.testing.QueueIsolationContract;
+import io.quorate.text.testing.ForeignTextContract;
+import io.quorate.value.testing.IdContract;
+import io.quorate.value.testing.ValueContract;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Runs every contract with clients of both kinds, in both orders. This takes about 13 minutes, so the gate leaves it
+ * out. Run it with {@code -Dtest=AllMixedContracts} after a change of the adapter or the port.
+ */
+@ParameterizedClass
+@ValueSource(booleans = {true, false})
+final class AllMixedContracts {
+
+    private final boolean inProcessFirst;
+
+    AllMixedContracts(boolean inProcessFirst) {
+        this.inProcessFirst = inProcessFirst;
+    }
+
+    @Nested
+    final class BackendSuite extends BackendContract {
+        @Override
+        public BackendFixture newFixture() {
+            return new MixedFixture(OnPort.SERVERS, inProcessFirst);
+        }
+    }
+
+    @Nested
+    final class BarrierSuite extends BarrierContract {
+        @Override
+        public BackendFixture newFixture() {
+            return new MixedFixture(OnPort.SERVERS, inProcessFirst);
+        }
+    }
+
+    @Nested
+    final class CallbackExecutorSuite extends CallbackExecutorContract {
+        @Override
+        public BackendFixture newFixture() {
+            return new MixedFixture(OnPort.SERVERS, inProcessFirst);
+        }
+    }
+
+    @Nested
+    final class CatalogSuite extends CatalogContract {
+        @Override
+        public BackendFixture newFixture() {
+            return new MixedFixture(OnPort.SERVERS, inProcessFirst);
+        }
+    }
+
+    @Nested
+    final class CircuitBreakerSuite extends CircuitBreakerContract {
+        @Override
+        public BackendFixture newFixture() {
+            return new MixedFixture(OnPort.SERVERS, inProcessFirst);
+        }
+    }
+
+    @Nested
+    final class ConfigSuite extends ConfigContract {
+        @Override
+        public BackendFixture newFixture() {
+            return new MixedFixture(OnPort.SERVERS, inProcessFirst);
+        }
+
+        @Override
+        protected int publishes() {
+            return 100;
+        }
+    }
+
+    @Nested
+    final class DiscoverySuite extends DiscoveryContract {
+        @Override
+        public BackendFixture newFixture() {
+            return new MixedFixture(OnPort.SERVERS, inProcessFirst);
+        }
+    }
+
+    @Nested
+    final class EntryWatcherSuite extends EntryWatcherContract {
+        @Override
+        public BackendFixture newFixture() {
+            return new MixedFixture(OnPort.SERVERS, inProcessFirst);
+        }
+    }
+
+    @Nested
+    final class FinishedLeaseSuite extends FinishedLeaseContract {
+        @Override
+        public BackendFixture newFixture() {
+            return new MixedFixture(OnPort.SERVERS, inProcessFirst);
+        }
+    }
+
+    @Nested
+    final class FirstUseSuite extends FirstUseContract {
+        @Override
+        public BackendFixture newFixture() {
+            return new MixedFixture(OnPort.SERVERS, inProcessFirst);
+        }
+    }
+
+    @Nested
+    final class ForeignTextSuite extends ForeignTextContract {
+        @Override
+        public BackendFixture newFixture() {
+            return new MixedFixture(OnPort.SERVERS, inProcessFirst);
+        }
+    }
+
+    @Nested
+    final class GroupSuite extends GroupContract {
+        @Override
+        public BackendFixture newFixture() {
+            return new MixedFixture(OnPort.SERVERS, inProcessFirst);
+        }
+    }
+
+    @Nested
+    final class GrowthSuite extends GrowthContract {
+        @Override
+        public BackendFixture newFixture() {
+            return new MixedFixture(OnPort.SERVERS, inProcessFirst);
+        }
+    }
+
+    @Nested
+    final class GuardedBackendSuite extends GuardedBackendContract {
+        @Override
+        public BackendFixture newFixture() {
+            return new MixedFixture(OnPort.SERVERS, inProcessFirst);
+        }
+    }
+
+    @Nested
+    final class IdSuite extends IdContract {
+        @Override
+        public BackendFixture newFixture() {
+            return new MixedFixture(OnPort.SERVERS, inProcessFirst);
+        }
+    }
+
+    @Nested
+    final class LatchSuite extends LatchContract {
+        @Override
+        public BackendFixture newFixture() {
+            return new MixedFixture(OnPort.SERVERS, inProcessFirst);
+        }
+    }
+
+    @Nested
+    final class LeaderElectionSuite extends LeaderElectionContract {
+        @Override
+        public BackendFixture newFixture() {
+            return new MixedFixture(OnPort.SERVERS, inProcessFirst);
+        }
+    }
+
+    @Nested
+    final class LeaderLatchSuite extends LeaderLatchContract {
+        @Override
+        public BackendFixture newFixture() {
+            return new MixedFixture(OnPort.SERVERS, inProcessFirst);
+        }
+    }
+
+    @Nested
+    final class LeaderWatcherSuite extends LeaderWatcherContract {
+        @Override
+        public BackendFixture newFixture() {
+            return new MixedFixture(OnPort.SERVERS, inProcessFirst);
+        }
+    }
+
+    @Nested
+    final class LockSuite extends LockContract {
+        @Override
+        public BackendFixture newFixture() {
+            return new MixedFixture(OnPort.SERVERS, inProcessFirst);
+        }
+    }
+
+    @Nested
+    final class MultiLockSuite extends MultiLockContract {
+        @Override
+        public BackendFixture newFixture() {
+            return new MixedFixture(OnPort.SERVERS, inProcessFirst);
+        }
+    }
+
+    @Nested
+    final class QueueIsolationSuite extends QueueIsolationContract {
+        @Override
+        public BackendFixture newFixture() {
+            return new MixedFixture(OnPort.SERVERS, inProcessFirst);
+        }
+    }
+
+    @Nested
+    final class ReadWriteLockSuite extends ReadWriteLockContract {
+        @Override
+        public BackendFixture newFixture() {
+            return new MixedFixture(OnPort.SERVERS, inProcessFirst);
+        }
+    }
+
+    @Nested
+    final class RevocationSuite extends RevocationContract {
+        @Override
+        public BackendFixture newFixture() {
+            return new MixedFixture(OnPort.SERVERS, inProcessFirst);
+        }
+    }
+
+    @Nested
+    final class JobDeploymentSuite extends JobDeploymentContract {
+        @Override
+        public BackendFixture newFixture() {
+            return new MixedFixture(OnPort.SERVERS, inProcessFirst);
+        }
+    }
+
+    @Nested
+    final class ScheduledJobSuite extends ScheduledJobContract {
+        @Override
+        public BackendFixture newFixture() {
+            return new MixedFixture(OnPort.SERVERS, inProcessFirst);
+        }
+    }
+
+    @Nested
+    final class SemaphoreSuite extends SemaphoreContract {
+        @Override
+        public BackendFixture newFixture() {
+            return new MixedFixture(OnPort.SERVERS, inProcessFirst);
+        }
+    }
+
+    @Nested
+    final class ShardSuite extends ShardContract {
+        @Override
+        public BackendFixture newFixture() {
+            return new MixedFixture(OnPort.SERVERS, inProcessFirst);
+        }
+    }
+
+    @Nested
+    final class BarrierDeploymentSuite extends BarrierDeploymentContract {
+        @Override
+        public BackendFixture newFixture() {
+            return new MixedFixture(OnPort.SERVERS, inProcessFirst);
+        }
+    }
+
+    @Nested
+    final class TaskDeliverySuite extends TaskDeliveryContract {
+        @Override
+        public BackendFixture newFixture() {
+            return new MixedFixture(OnPort.SERVERS, inProcessFirst);
+        }
+    }
+
+    @Nested
+    final class TaskQueueSuite extends TaskQueueContract {
+        @Override
+        public BackendFixture newFixture() {
+            return new MixedFixture(OnPort.SERVERS, inProcessFirst);
+        }
+    }
+
+    @Nested
+    final class ValueSuite extends ValueContract {
+        @Override
+        public BackendFixture newFixture() {
+            return new MixedFixture(OnPort.SERVERS, inProcessFirst);
+        }
+    }
+}

@@ -1,0 +1,14 @@
+package io.quorate.port;
+
+import io.quorate.spi.testing.BackendFixture;
+
+/**
+ * Runs a contract suite like {@link OnMixedClients}, but the first client of each test comes over the ZooKeeper port.
+ */
+interface OnPortClientFirst extends BackendFixture.Factory {
+
+    @Override
+    default BackendFixture newFixture() {
+        return new MixedFixture(OnPort.SERVERS, false);
+    }
+}

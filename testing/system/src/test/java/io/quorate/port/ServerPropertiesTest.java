@@ -1,0 +1,140 @@
+package io.quorate.port;
+
+import static org.apache.zookeeper.ZooDefs.Ids.OPEN_ACL_UNSAFE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.embedded.testing.TestingServer;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.SocketException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException.Code;
+import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.ZooDefs.OpCode;
+import org.apache.zookeeper.proto.AuthPacket;
+import org.apache.zookeeper.proto.CreateRequest;
+import org.apache.zookeeper.proto.CreateTTLRequest;
+import org.apache.zookeeper.proto.DeleteRequest;
+import org.apache.zookeeper.proto.ExistsRequest;
+import org.apache.zookeeper.proto.SetACLRequest;
+import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** The replacement of Curator's server takes ZooKeeper's system properties. */
+@Timeout(120)
+@Isolated("sets system properties")
+final class ServerPropertiesTest {
+
+    private static final String INTERVAL = "znode.container.checkIntervalMs";
+    private static final String NEVER_USED = "znode.container.maxNeverUsedIntervalMs";
+
+    private static TestingServer start(String property, String value) {
+        String before = System.setProperty(property, value);
+        try {
+            return new TestingServer();
+        } finally {
+            if (before == null) {
+                System.clearProperty(property);
+            } else {
+                System.setProperty(property, before);
+            }
+        }
+    }
+
+    private static CreateRequest node(String path, int bytes, CreateMode mode) {
+        return new CreateRequest(path, new byte[bytes], OPEN_ACL_UNSAFE, mode.toFlag());
+    }
+
+    @Test
+    void largestRequestHoldsAlsoAfterARestart() throws IOException {
+        try (TestingServer server = start("jute.maxbuffer", "0x400")) {
+            server.restart();
+            try (RawConnection client = RawConnection.open(server.getConnectString())) {
+                assertThat(client.call(OpCode.create, node("/small", 900, CreateMode.PERSISTENT)))
+                        .isZero();
+                assertThatThrownBy(() -> client.call(OpCode.create, node("/large", 1_024, CreateMode.PERSISTENT)))
+                        .isInstanceOfAny(EOFException.class, SocketException.class);
+            }
+        }
+    }
+
+    @Test
+    void superUserComesFromTheProperty() throws Exception {
+        String digest = DigestAuthenticationProvider.generateDigest("super:test");
+        try (TestingServer server = start("zookeeper.DigestAuthenticationProvider.superDigest", digest);
+                RawConnection client = RawConnection.open(server.getConnectString())) {
+            client.call(OpCode.setACL, new SetACLRequest("/", Ids.READ_ACL_UNSAFE, -1));
+            assertThat(client.call(OpCode.create, node("/a", 0, CreateMode.PERSISTENT)))
+                    .isEqualTo(Code.NOAUTH.intValue());
+            client.call(OpCode.auth, new AuthPacket(0, "digest", "super:test".getBytes(StandardCharsets.UTF_8)));
+            assertThat(client.call(OpCode.create, node("/a", 0, CreateMode.PERSISTENT)))
+                    .isZero();
+        }
+    }
+
+    /** The server with the defaults gets its nodes last, so its removals show that the other one is past that time. */
+    @Test
+    void checkIntervalDelaysTheRemovalOfNodes() throws IOException {
+        try (TestingServer slow = start(INTERVAL, "3600000");
+                TestingServer usual = new TestingServer();
+                RawConnection ofSlow = RawConnection.open(slow.getConnectString());
+                RawConnection ofUsual = RawConnection.open(usual.getConnectString())) {
+            for (RawConnection client : List.of(ofSlow, ofUsual)) {
+                client.call(OpCode.createContainer, node("/container", 0, CreateMode.CONTAINER));
+                client.call(OpCode.create, node("/container/child", 0, CreateMode.PERSISTENT));
+                client.call(OpCode.delete, new DeleteRequest("/container/child", -1));
+                client.call(
+                        OpCode.createTTL,
+                        new CreateTTLRequest(
+                                "/ttl", null, OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_WITH_TTL.toFlag(), 1));
+            }
+            for (String path : List.of("/container", "/ttl")) {
+                await().atMost(Duration.ofMinutes(1))
+                        .until(() -> ofUsual.call(OpCode.exists, new ExistsRequest(path, false)) != 0);
+                assertThat(ofSlow.call(OpCode.exists, new ExistsRequest(path, false)))
+                        .isZero();
+            }
+        }
+    }
+
+    @Test
+    void containerThatNeverHadAChildIsRemovedOnlyOnRequest() throws IOException {
+        try (TestingServer usual = new TestingServer();
+                TestingServer patient = start(NEVER_USED, "3600000");
+                TestingServer eager = start(NEVER_USED, "200");
+                RawConnection ofUsual = RawConnection.open(usual.getConnectString());
+                RawConnection ofPatient = RawConnection.open(patient.getConnectString());
+                RawConnection ofEager = RawConnection.open(eager.getConnectString())) {
+            for (RawConnection client : List.of(ofUsual, ofPatient, ofEager)) {
+                assertThat(client.call(OpCode.createContainer, node("/unused", 0, CreateMode.CONTAINER)))
+                        .isZero();
+            }
+            ExistsRequest exists = new ExistsRequest("/unused", false);
+            await().atMost(Duration.ofMinutes(1)).until(() -> ofEager.call(OpCode.exists, exists) != 0);
+            assertThat(ofUsual.call(OpCode.exists, exists)).isZero();
+            assertThat(ofPatient.call(OpCode.exists, exists)).isZero();
+        }
+    }
+
+    @Test
+    void requestSizeAboveTheLimitIsLogged() throws Throwable {
+        assertThat(PortStatusTest.logOf(() -> start("jute.maxbuffer", "4194304").close()))
+                .contains("jute.maxbuffer is 4194304", "more than 1048575 bytes");
+        assertThat(PortStatusTest.logOf(() -> start("jute.maxbuffer", "1048575").close()))
+                .doesNotContain("jute.maxbuffer");
+    }
+
+    @Test
+    void invalidPropertyIsRefusedByName() {
+        assertThatThrownBy(() -> start(INTERVAL, "soon"))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining(INTERVAL);
+    }
+}

@@ -1,0 +1,5 @@
+/** Compares the ZooKeeper port of the embedded engine with a stock ZooKeeper server. */
+@NullMarked
+package io.quorate.port;
+
+import org.jspecify.annotations.NullMarked;
