@@ -67,13 +67,13 @@
     <maven.source.skip>${unpublished}</maven.source.skip>
     <cyclonedx.skip>${documentation.skip}</cyclonedx.skip>
     <lint>all</lint>
-    <!-- A regular expression for further files that Error Prone and NullAway leave out. -->
-    <checks.excluded>none</checks.excluded>
     <!-- Tests cause failures on purpose, so loggers are off; -Dtest.log=debug turns them on. A test that reads a log names its logger in the
          simplelogger.properties of its module's test resources. -->
     <test.log>off</test.log>
     <!-- Only the full tier repeats tests on a second version of a framework. -->
     <test.oneVersion>true</test.oneVersion>
+    <!-- If true, the tests of a class with @Execution(CONCURRENT) run at the same time, so that their waits overlap. -->
+    <test.parallel>false</test.parallel>
     <!-- The output of each test class goes to target/surefire-reports. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- The tag of the contract tests that this module's backends cannot run, and would skip. -->
@@ -434,6 +434,11 @@
             <properties>
               <configurationParameters>
                 junit.jupiter.execution.timeout.default = 5 m
+                junit.jupiter.execution.parallel.enabled = ${test.parallel}
+                junit.jupiter.execution.parallel.config.executor-service = worker_thread_pool
+                junit.jupiter.execution.parallel.config.strategy = fixed
+                junit.jupiter.execution.parallel.config.fixed.parallelism = 4
+                junit.jupiter.execution.parallel.config.fixed.max-pool-size = 4
               </configurationParameters>
             </properties>
             <systemPropertyVariables>
@@ -668,7 +673,7 @@
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                   <!-- Results travel through the stages attached to a future, so the stage that attaching returns may be ignored. -->
-                  <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-(test-)?sources/.*|${checks.excluded} -Xep:NullAway:ERROR -Xep:FutureReturnValueIgnored:OFF -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                  <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-(test-)?sources/.* -Xep:NullAway:ERROR -Xep:FutureReturnValueIgnored:OFF -XepOpt:NullAway:OnlyNullMarked=true</arg>
                 </compilerArgs>
                 <annotationProcessorPaths>
                   <path>

@@ -16,6 +16,7 @@
   <properties>
     <!-- ZooKeeper's classes have annotations that its jar does not bring. -->
     <lint>all,-classfile</lint>
+    <test.parallel>true</test.parallel>
   </properties>
 
   <dependencies>

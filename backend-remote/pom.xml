@@ -16,6 +16,7 @@
   <properties>
     <!-- ZooKeeper's classes carry annotations of a library that they do not bring. -->
     <lint>all,-classfile</lint>
+    <test.parallel>true</test.parallel>
   </properties>
 
   <dependencies>

@@ -14,11 +14,6 @@
   <name>Quorate for Micrometer</name>
   <description>Metrics of Quorate in a Micrometer registry.</description>
 
-  <properties>
-    <!-- Documented by every build, so that the gate can compare the documentation of two. -->
-    <maven.javadoc.skip>false</maven.javadoc.skip>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.quorate</groupId>

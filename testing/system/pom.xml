@@ -19,6 +19,7 @@
     <jar.skipIfEmpty>true</jar.skipIfEmpty>
     <!-- ZooKeeper's classes carry annotations of a library that they do not bring. -->
     <lint>all,-classfile</lint>
+    <test.parallel>true</test.parallel>
   </properties>
 
   <dependencies>

@@ -12,9 +12,12 @@ import io.quorate.spi.Backend;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.Snapshot;
-import io.quorate.spi.testing.BackendFixture;
 import io.quorate.spi.testing.FaultKind;
+import io.quorate.spi.testing.RealTimeFixture;
 import io.quorate.spi.testing.ServiceState;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,18 +25,11 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ConditionTimeoutException;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** An ensemble in this process, as one test uses it. */
-final class EmbeddedFixture implements BackendFixture {
+final class EmbeddedFixture extends RealTimeFixture {
 
     /** Of most tests: no healthy session ends early, though a busy machine stands still for seconds. */
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
@@ -41,22 +37,35 @@ final class EmbeddedFixture implements BackendFixture {
     /** Of tests that wait until a session has timed out. */
     private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(1);
 
-    private static final Duration LIMIT = Duration.ofSeconds(30);
-
     private final EmbeddedEnsemble ensemble;
     private final int members;
-    private final Key namespace;
+    private final Key namespace = Key.of("test-" + UUID.randomUUID());
     private final List<EmbeddedBackend> backends = new ArrayList<>();
     private final EmbeddedBackend backend;
     private Duration timeout = TIMEOUT;
     private int killed;
 
     /** Uses an ensemble all of whose members run. */
-    EmbeddedFixture(EmbeddedEnsemble ensemble, Key namespace) {
+    EmbeddedFixture(EmbeddedEnsemble ensemble) {
         this.ensemble = ensemble;
         this.members = ensemble.host().members().size();
-        this.namespace = namespace;
         this.backend = make();
+    }
+
+    /** Starts so many members in memory. */
+    static EmbeddedEnsemble inMemory(int members) {
+        return start(EnsembleOptions.builder(members));
+    }
+
+    /** Starts so many members with their logs in the build's folder. */
+    static EmbeddedEnsemble durable(int members) throws IOException {
+        return start(EnsembleOptions.builder(members).directory(Files.createTempDirectory(Path.of("target"), "logs")));
+    }
+
+    private static EmbeddedEnsemble start(EnsembleOptions.Builder options) {
+        return EmbeddedEnsemble.of(
+                        options.connectionTimeout(Duration.ofSeconds(2)).build())
+                .start();
     }
 
     private EmbeddedBackend make() {
@@ -87,37 +96,15 @@ final class EmbeddedFixture implements BackendFixture {
 
     @Override
     public void require(FaultKind... needed) {
-        BackendFixture.super.require(needed);
+        super.require(needed);
         if (List.of(needed).contains(FaultKind.HANG)) {
             timeout = SHORT_TIMEOUT;
         }
     }
 
     @Override
-    public <T extends @Nullable Object> T await(CompletableFuture<T> future) {
-        try {
-            return future.get(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof RuntimeException cause ? cause : new CompletionException(e.getCause());
-        } catch (TimeoutException e) {
-            throw new AssertionError("no result within " + LIMIT + " from " + ensemble.status(), e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new AssertionError("interrupted", e);
-        }
-    }
-
-    @Override
-    public void eventually(BooleanSupplier condition, String what) {
-        try {
-            Awaitility.await()
-                    .pollDelay(Duration.ZERO)
-                    .pollInterval(Duration.ofMillis(2))
-                    .atMost(LIMIT)
-                    .until(condition::getAsBoolean);
-        } catch (ConditionTimeoutException e) {
-            throw new AssertionError("did not come about: " + what + "; " + ensemble.status(), e);
-        }
+    protected String describeService() {
+        return ensemble.status().toString();
     }
 
     @Override

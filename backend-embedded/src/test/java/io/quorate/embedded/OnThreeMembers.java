@@ -1,16 +1,20 @@
 package io.quorate.embedded;
 
 import io.quorate.spi.testing.BackendFixture;
+import io.quorate.suite.testing.ServicePool;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Runs a contract suite on three members in memory. */
+@Execution(ExecutionMode.CONCURRENT)
 interface OnThreeMembers extends BackendFixture.Factory {
 
     @RegisterExtension
-    SharedEnsemble ENSEMBLE = new SharedEnsemble(3);
+    ServicePool<EmbeddedEnsemble> POOL = new ServicePool<>(() -> EmbeddedFixture.inMemory(3));
 
     @Override
     default BackendFixture newFixture() {
-        return ENSEMBLE.newFixture();
+        return new EmbeddedFixture(POOL.service());
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.postgres;
 import io.quorate.lock.testing.LockContract;
 import io.quorate.spi.testing.BackendContract;
 import io.quorate.spi.testing.BackendFixture;
+import io.quorate.suite.testing.ProcessWideTestsRunAlone;
 import io.quorate.support.Full;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.condition.EnabledIf;

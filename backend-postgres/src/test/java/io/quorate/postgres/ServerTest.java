@@ -8,6 +8,7 @@ import io.quorate.spi.Backend;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.testing.TcpProxy;
+import io.quorate.suite.testing.ProcessWideTestsRunAlone;
 import io.quorate.support.postgres.PostgresServer;
 import java.io.IOException;
 import java.sql.Connection;

@@ -8,9 +8,10 @@ import io.quorate.remote.testing.ZooKeeperProxy;
 import io.quorate.remote.testing.ZooKeeperServers;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Session;
-import io.quorate.spi.testing.BackendFixture;
 import io.quorate.spi.testing.FaultKind;
+import io.quorate.spi.testing.RealTimeFixture;
 import io.quorate.spi.testing.ServiceState;
+import io.quorate.suite.testing.ServicePool;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -22,11 +23,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -40,12 +38,10 @@ import org.apache.zookeeper.ZKUtil;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.client.ConnectStringParser;
 import org.apache.zookeeper.client.ZKClientConfig;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Sessions on shared ZooKeeper servers, each behind proxies of its own, so that a fault hits one session alone. */
-class ZooKeeperFixture implements BackendFixture {
+/** Sessions on ZooKeeper servers, each behind proxies of its own, so that a fault hits one session alone. */
+public class ZooKeeperFixture extends RealTimeFixture {
 
     /** Long enough for a session to outlive the pauses of a busy machine. */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -55,8 +51,6 @@ class ZooKeeperFixture implements BackendFixture {
 
     /** The time that tests wait for a service that is down. */
     private static final Duration CONNECTION_TIMEOUT = Duration.ofSeconds(5);
-
-    private static final Duration LIMIT = Duration.ofSeconds(30);
 
     /** The threads of embedded ensembles, which may serve other tests too. */
     private static final List<String> OF_ENSEMBLES =
@@ -106,7 +100,8 @@ class ZooKeeperFixture implements BackendFixture {
         }
     }
 
-    ZooKeeperFixture(TestedServers servers) {
+    /** Creates a fixture in a new namespace. */
+    public ZooKeeperFixture(TestedServers servers) {
         this(servers, newName(), Key.of("tests"), Duration.ofMillis(500));
     }
 
@@ -116,7 +111,8 @@ class ZooKeeperFixture implements BackendFixture {
      * @param backendNamespace the namespace of the backends; together with that of the sessions it must be new
      * @param minSessionTimeout the shortest session timeout that the servers grant
      */
-    ZooKeeperFixture(TestedServers servers, Key backendNamespace, Key sessionNamespace, Duration minSessionTimeout) {
+    protected ZooKeeperFixture(
+            TestedServers servers, Key backendNamespace, Key sessionNamespace, Duration minSessionTimeout) {
         this(servers, backendNamespace, sessionNamespace, minSessionTimeout, options -> options);
     }
 
@@ -142,7 +138,8 @@ class ZooKeeperFixture implements BackendFixture {
         this.backend = make();
     }
 
-    static Key newName() {
+    /** Returns a namespace that no other fixture has. */
+    protected static Key newName() {
         return Key.of("fixture-" + FIXTURES.incrementAndGet());
     }
 
@@ -222,7 +219,7 @@ class ZooKeeperFixture implements BackendFixture {
 
     @Override
     public void require(FaultKind... needed) {
-        BackendFixture.super.require(needed);
+        super.require(needed);
         if (!Collections.disjoint(List.of(needed), Set.of(FaultKind.CUT, FaultKind.HANG, FaultKind.STOP_SERVICE))) {
             timeout = SHORT_TIMEOUT;
         }
@@ -241,37 +238,25 @@ class ZooKeeperFixture implements BackendFixture {
     }
 
     @Override
-    public <T extends @Nullable Object> T await(CompletableFuture<T> future) {
-        try {
-            return future.get(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof RuntimeException cause ? cause : new CompletionException(e.getCause());
-        } catch (TimeoutException e) {
-            throw new AssertionError("no result within " + LIMIT, e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new AssertionError("interrupted", e);
-        }
-    }
-
-    @Override
     public void eventually(BooleanSupplier condition, String what) {
-        try {
-            Awaitility.await().pollInterval(Duration.ofMillis(10)).atMost(LIMIT).until(() -> {
-                reapContainers();
-                return condition.getAsBoolean();
-            });
-        } catch (ConditionTimeoutException e) {
-            throw new AssertionError("did not come about: " + what, e);
-        }
+        super.eventually(
+                () -> {
+                    reapContainers();
+                    return condition.getAsBoolean();
+                },
+                what);
     }
 
     /** Does what the leader does once a minute. */
-    private void reapContainers() throws InterruptedException {
+    private void reapContainers() {
         long now = System.nanoTime();
         if (now - lastReaping > TimeUnit.MILLISECONDS.toNanos(300) && servers.hasLeader()) {
             lastReaping = now;
-            servers.reapContainers();
+            try {
+                servers.reapContainers();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 
@@ -389,7 +374,7 @@ class ZooKeeperFixture implements BackendFixture {
 
     @Override
     public Set<String> clientThreads() {
-        return Thread.getAllStackTraces().keySet().stream()
+        return ServicePool.threadsOfThisTest()
                 .map(Thread::getName)
                 .filter(thread -> OF_ENSEMBLES.stream().noneMatch(thread::startsWith))
                 .filter(thread -> thread.startsWith("quorate-")

@@ -24,7 +24,11 @@ final class GuideTest {
 
     /** The code for a framework or for a test is among the tests of its module. */
     private static final List<String> SOURCE_FOLDERS = List.of(
-            "samples", "integrations", "tools", "testing/junit/src/test", "testing/system/src/test/java/io/quorate/port");
+            "samples",
+            "integrations",
+            "tools",
+            "testing/junit/src/test",
+            "testing/system/src/test/java/io/quorate/port");
 
     private static final Set<String> SHELL_PAGES = Set.of("backup.md", "command-line.md", "kubernetes.md");
     private static final String LINK_TO_TESTS = "[The tests of these promises]";

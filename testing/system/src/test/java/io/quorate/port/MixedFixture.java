@@ -4,6 +4,7 @@ import io.quorate.Key;
 import io.quorate.SessionId;
 import io.quorate.embedded.session.ClientSession;
 import io.quorate.embedded.session.Interference;
+import io.quorate.remote.ZooKeeperFixture;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.Capabilities;

@@ -1,20 +1,21 @@
 package io.quorate.port;
 
+import io.quorate.remote.ZooKeeperFixture;
 import io.quorate.spi.testing.BackendFixture;
+import io.quorate.suite.testing.ServicePool;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/**
- * Runs a contract suite on the ZooKeeper port of an embedded ensemble of three.
- *
- * <p>All suites for this backend can run on it. The gate runs one, because most of them wait for timeouts of
- * ZooKeeper's client.
- */
+/** Runs a contract suite on the ZooKeeper port of an embedded ensemble of three. */
+@Execution(ExecutionMode.CONCURRENT)
 interface OnPort extends BackendFixture.Factory {
 
-    /** Serves all tests of the JVM. */
-    PortServers SERVERS = new PortServers(3);
+    @RegisterExtension
+    ServicePool<PortServers> POOL = new ServicePool<>(() -> new PortServers(3));
 
     @Override
     default BackendFixture newFixture() {
-        return new ZooKeeperFixture(SERVERS);
+        return new ZooKeeperFixture(POOL.service());
     }
 }

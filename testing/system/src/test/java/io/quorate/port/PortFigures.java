@@ -17,7 +17,7 @@ import org.apache.zookeeper.ZooKeeper;
  * writes of one client. Each kind has a JVM of its own, in which the classes of the client are loaded before.
  *
  * <pre>{@code
- * QUORATE_TEST_MODULE=backend-remote .ci/test-class io.quorate.port.PortFigures
+ * QUORATE_TEST_MODULE=testing/system .ci/test-class io.quorate.port.PortFigures
  * }</pre>
  */
 final class PortFigures {

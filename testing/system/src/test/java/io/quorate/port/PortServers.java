@@ -30,7 +30,7 @@ import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
 /** The members of an embedded ensemble as servers of ZooKeeper clients. */
-final class PortServers implements TestedServers {
+final class PortServers implements TestedServers, AutoCloseable {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -40,7 +40,7 @@ final class PortServers implements TestedServers {
     private final int size;
     private final Set<Integer> stopped = new TreeSet<>();
 
-    /** Starts an ensemble that lasts as long as the JVM. */
+    /** Starts so many members. */
     PortServers(int size) {
         this.size = size;
         AtomicReference<@Nullable EnsembleControls> made = new AtomicReference<>();
@@ -216,4 +216,10 @@ final class PortServers implements TestedServers {
     /** The leader does so by itself, on each tick. */
     @Override
     public void reapContainers() {}
+
+    @Override
+    public void close() {
+        port.close();
+        ensemble.close();
+    }
 }

@@ -1,4 +1,4 @@
-/** Compares the ZooKeeper port of the embedded engine with a stock ZooKeeper server. */
+/** Tests the ZooKeeper port of the embedded engine with ZooKeeper's clients, and compares it with a stock server. */
 @NullMarked
 package io.quorate.port;
 

@@ -1,12 +1,12 @@
 package io.quorate.samples.backend;
 
 import io.quorate.spi.testing.BackendFixture;
-import io.quorate.suite.testing.AllContracts;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import io.quorate.suite.testing.MainRecipes;
+import io.quorate.support.Full;
 
-/** All contracts on the sample backend. They wait in real time for minutes, so they run only on request. */
-@EnabledIfSystemProperty(named = "allContracts", matches = "true")
-final class MemoryRecipesTest extends AllContracts {
+/** The contracts of the main recipes on the sample backend. */
+@Full
+final class MemoryRecipesTest extends MainRecipes {
 
     @Override
     public BackendFixture newFixture() {

@@ -18,6 +18,11 @@ public abstract class RealTimeFixture implements BackendFixture {
     /** For subclasses. */
     protected RealTimeFixture() {}
 
+    /** Returns the state of the service, for the message of a wait that timed out. */
+    protected String describeService() {
+        return "the fixture is " + getClass().getSimpleName();
+    }
+
     @Override
     public <T extends @Nullable Object> T await(CompletableFuture<T> future) {
         try {
@@ -28,7 +33,7 @@ public abstract class RealTimeFixture implements BackendFixture {
             }
             throw e.getCause() instanceof RuntimeException cause ? cause : new CompletionException(e.getCause());
         } catch (TimeoutException e) {
-            throw new AssertionError("the future did not complete within " + LIMIT, e);
+            throw new AssertionError("the future did not complete within " + LIMIT + "; " + describeService(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new AssertionError("the test was interrupted", e);
@@ -41,7 +46,7 @@ public abstract class RealTimeFixture implements BackendFixture {
         while (!condition.getAsBoolean()) {
             long waitedNanos = System.nanoTime() - beganNanos;
             if (waitedNanos > LIMIT.toNanos() || Thread.currentThread().isInterrupted()) {
-                throw new AssertionError("waited in vain until " + what);
+                throw new AssertionError("waited in vain until " + what + "; " + describeService());
             }
             // A condition may ask the service, so a long wait asks less often.
             LockSupport.parkNanos(500_000 + waitedNanos / 20);

@@ -1,4 +1,4 @@
-/** All contract suites in one class, for the authors of backends. */
+/** Binds the contracts of all recipes to a backend, and lets their tests run at the same time. */
 @NullMarked
 package io.quorate.suite.testing;
 

@@ -1,4 +1,4 @@
-package io.quorate.postgres;
+package io.quorate.suite.testing;
 
 import io.quorate.testing.GrowthContract;
 import io.quorate.text.testing.ForeignTextContract;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * Keeps other tests from running beside those that measure the whole process. JUnit's own isolation would also make all
  * suites of the enclosing class run one after the other.
  */
-final class ProcessWideTestsRunAlone implements BeforeEachCallback, AfterEachCallback {
+public final class ProcessWideTestsRunAlone implements BeforeEachCallback, AfterEachCallback {
 
     private static final ReadWriteLock PROCESS = new ReentrantReadWriteLock(true);
 

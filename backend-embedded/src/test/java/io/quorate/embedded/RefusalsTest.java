@@ -1,53 +1,20 @@
 package io.quorate.embedded;
 
-import io.quorate.Key;
 import io.quorate.embedded.session.Environment;
-import io.quorate.lock.testing.LockContract;
-import io.quorate.recipes.testing.CallbackExecutorContract;
-import io.quorate.recipes.testing.CatalogContract;
-import io.quorate.recipes.testing.EntryWatcherContract;
 import io.quorate.recipes.testing.FilledLimit;
-import io.quorate.recipes.testing.FinishedLeaseContract;
-import io.quorate.recipes.testing.HandleContract;
 import io.quorate.recipes.testing.Limit;
 import io.quorate.recipes.testing.RefusalContract;
 import io.quorate.spi.testing.BackendFixture;
 import io.quorate.support.Full;
-import io.quorate.testing.GrowthContract;
-import io.quorate.text.testing.ForeignTextContract;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The contracts of recipes that need no failover, on one member in memory. */
+/** The recipes at the limits of one member in memory. */
 @Full
-final class OneMemberRecipesTest {
-
-    @Nested
-    final class LockSuite extends LockContract implements OnOneMember {}
-
-    @Nested
-    final class CallbackExecutorSuite extends CallbackExecutorContract implements OnOneMember {}
-
-    @Nested
-    final class CatalogSuite extends CatalogContract implements OnOneMember {}
-
-    @Nested
-    final class EntryWatcherSuite extends EntryWatcherContract implements OnOneMember {}
-
-    @Nested
-    final class FinishedLeaseSuite extends FinishedLeaseContract implements OnOneMember {}
-
-    @Nested
-    final class ForeignTextSuite extends ForeignTextContract implements OnOneMember {}
-
-    @Nested
-    final class HandleSuite extends HandleContract implements OnOneMember {}
-
-    @Nested
-    final class GrowthSuite extends GrowthContract implements OnOneMember {}
+final class RefusalsTest {
 
     /** The contract of refusals for a session that has all its 10,000 watches, while other sessions have room. */
     @Nested
@@ -87,7 +54,7 @@ final class OneMemberRecipesTest {
 
         @Override
         public BackendFixture newFixture() {
-            return new EmbeddedFixture(ensemble.start(), Key.of("/test"));
+            return new EmbeddedFixture(ensemble.start());
         }
 
         @Override

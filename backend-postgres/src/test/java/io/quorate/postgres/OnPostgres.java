@@ -1,16 +1,15 @@
 package io.quorate.postgres;
 
 import io.quorate.spi.testing.BackendFixture;
-import io.quorate.suite.testing.AllContracts;
-import io.quorate.support.Full;
+import io.quorate.suite.testing.ProcessWideTestsRunAlone;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-@Full
+/** Runs a contract suite on a PostgreSQL server. */
 @ExtendWith(ProcessWideTestsRunAlone.class)
-final class AllContractsTest extends AllContracts {
+interface OnPostgres extends BackendFixture.Factory {
 
     @Override
-    public BackendFixture newFixture() {
+    default BackendFixture newFixture() {
         return PostgresFixture.direct();
     }
 }

@@ -1,0 +1,7 @@
+package io.quorate.remote;
+
+import io.quorate.suite.testing.MainRecipes;
+import io.quorate.support.Gate;
+
+@Gate
+final class MainRecipesTest extends MainRecipes implements OnServerEnsemble {}
