@@ -38,7 +38,6 @@
     <module>backend-embedded</module>
     <module>backend-postgres</module>
     <module>testing/junit</module>
-    <module>integrations/log-tool</module>
     <module>backend-remote</module>
     <module>integrations/bom</module>
     <module>integrations/micrometer</module>

@@ -55,11 +55,6 @@
       </dependency>
       <dependency>
         <groupId>io.quorate</groupId>
-        <artifactId>quorate-tools</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.quorate</groupId>
         <artifactId>quorate-backend-postgres</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -39,11 +39,6 @@
     </dependency>
     <dependency>
       <groupId>io.quorate</groupId>
-      <artifactId>quorate-tools</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.quorate</groupId>
       <artifactId>quorate-inspector</artifactId>
       <version>${project.version}</version>
     </dependency>
@@ -121,19 +116,6 @@
                   <artifact>org.checkerframework:checker-qual</artifact>
                   <excludes>
                     <exclude>**</exclude>
-                  </excludes>
-                </filter>
-                <!-- The jar of the log tool has copies of other modules' classes. One package comes from it, the others from their modules. -->
-                <filter>
-                  <artifact>io.quorate:quorate-tools</artifact>
-                  <includes>
-                    <include>io/quorate/embedded/log/**</include>
-                  </includes>
-                </filter>
-                <filter>
-                  <artifact>io.quorate:quorate-backend-embedded</artifact>
-                  <excludes>
-                    <exclude>io/quorate/embedded/log/**</exclude>
                   </excludes>
                 </filter>
               </filters>

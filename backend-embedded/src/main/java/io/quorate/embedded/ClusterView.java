@@ -33,7 +33,7 @@ final class ClusterView {
      * Creates the view.
      *
      * @param own the status of this member with all alerts
-     * @param received the last report of each connected member whose release sends any
+     * @param received the last report of each connected member
      */
     ClusterView(MemberOptions config, MemberSupervisor.Known known, MemberStatus own, Map<Integer, String> received) {
         this.config = config;
@@ -130,14 +130,9 @@ final class ClusterView {
     }
 
     private Member stateOf(int id) {
-        if (!isConnected(id)) {
-            return Member.of(name(id), Role.UNREACHABLE);
-        } else if (reports.containsKey(id) || known.leader() == 0) {
-            return reported(id, id).orElse(Member.of(name(id), Role.LOOKING));
-        }
-        // A member of an earlier release sends no reports.
-        Role following = known.members().has(id, MemberList.Part.OBSERVER) ? Role.OBSERVER : Role.FOLLOWER;
-        return Member.of(name(id), id == known.leader() ? Role.LEADER : following);
+        return isConnected(id)
+                ? reported(id, id).orElse(Member.of(name(id), Role.LOOKING))
+                : Member.of(name(id), Role.UNREACHABLE);
     }
 
     private Optional<Member> reported(int sender, int id) {

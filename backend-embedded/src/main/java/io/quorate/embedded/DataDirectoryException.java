@@ -6,9 +6,9 @@ import io.quorate.embedded.log.CorruptStorageException;
 import io.quorate.embedded.log.DataDirInUseException;
 import io.quorate.embedded.log.DataDirLostException;
 import io.quorate.embedded.log.EnsembleMismatchException;
-import io.quorate.embedded.log.NewerFormatException;
 import io.quorate.embedded.log.StorageException;
 import io.quorate.embedded.log.StorageFullException;
+import io.quorate.embedded.log.UnknownFormatException;
 import io.quorate.embedded.log.UnsafeDataDirException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -33,8 +33,8 @@ public final class DataDirectoryException extends QuorateException {
         IN_USE,
         /** The directory belongs to another ensemble, member or program, or was made for another number of members. */
         MISMATCH,
-        /** A newer release of Quorate wrote data that this release does not know. */
-        NEWER,
+        /** The data has a format that this release does not know, such as that of a newer release. */
+        UNKNOWN_FORMAT,
         /** The directory is empty although it was used before, and no other member has its data. */
         LOST,
         /** The files are damaged, and no other member has their data. */
@@ -72,8 +72,8 @@ public final class DataDirectoryException extends QuorateException {
             return Reason.IN_USE;
         } else if (cause instanceof EnsembleMismatchException) {
             return Reason.MISMATCH;
-        } else if (cause instanceof NewerFormatException) {
-            return Reason.NEWER;
+        } else if (cause instanceof UnknownFormatException) {
+            return Reason.UNKNOWN_FORMAT;
         } else if (cause instanceof DataDirLostException) {
             return Reason.LOST;
         } else if (cause instanceof CorruptStorageException) {

@@ -46,7 +46,7 @@ public final class RemoteMember {
     /**
      * Returns all members as the first one that answers sees them. This needs no quorum.
      *
-     * @throws IllegalStateException if that member refuses the question, or runs an earlier release
+     * @throws IllegalStateException if that member refuses the question
      * @throws BackendUnavailableException if no member can be asked
      */
     public BackendView describe() {

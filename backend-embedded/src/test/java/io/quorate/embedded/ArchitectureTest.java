@@ -3,11 +3,8 @@ package io.quorate.embedded;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
-import com.tngtech.archunit.core.domain.JavaClass;
 import io.quorate.architecture.testing.ArchitectureContract;
 import io.quorate.architecture.testing.ArchitectureRules;
-import io.quorate.internal.FileAccess;
-import io.quorate.internal.Printable;
 import io.quorate.text.testing.PublicTextContract;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -85,26 +82,25 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
     }
 
     @Test
-    void commandForDataDirectoriesNeedsNoOtherJar() {
+    void storageKnowsOnlyTheProtocol() {
         check(classes()
                 .that()
                 .resideInAPackage("io.quorate.embedded.log")
                 .and()
                 .doNotHaveSimpleName("package-info")
-                // The command does not use these two, which write to the log.
+                // It decodes transactions for quorate log dump.
                 .and()
-                .doNotHaveSimpleName("MemberStorage")
-                .and()
-                .doNotHaveSimpleName("Recovery")
+                .doNotHaveSimpleName("TransactionText")
                 .should()
-                .onlyDependOnClassesThat(JavaClass.Predicates.resideInAnyPackage(
-                                "java..",
-                                "io.quorate.embedded.log",
-                                "io.quorate.embedded.zab",
-                                "org.jspecify.annotations")
-                        .or(JavaClass.Predicates.type(Printable.class))
-                        .or(JavaClass.Predicates.type(FileAccess.class)))
-                .because("the jar of quorate-log contains these classes, and no logger"));
+                .onlyDependOnClassesThat()
+                .resideInAnyPackage(
+                        "java..",
+                        "io.quorate.embedded.log",
+                        "io.quorate.embedded.zab",
+                        "io.quorate.internal",
+                        "org.slf4j",
+                        "org.jspecify.annotations")
+                .because("the storage keeps bytes: let the member interpret them"));
     }
 
     @Test

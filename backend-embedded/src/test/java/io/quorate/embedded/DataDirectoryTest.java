@@ -186,7 +186,8 @@ final class DataDirectoryTest {
         newer.putInt(newer.capacity() - Integer.BYTES, (int) crc.getValue());
         Files.write(slot, newer.array());
 
-        assertRefused(ensemble(3), Reason.NEWER, "member-2", "format 99 of meta-a", "start the newer release again");
+        assertRefused(
+                ensemble(3), Reason.UNKNOWN_FORMAT, "member-2", "format 99 of meta-a", "start the newer release again");
 
         Files.write(slot, old);
         try (DurableEnsemble ensemble = ensemble(3).start()) {
@@ -333,8 +334,8 @@ final class DataDirectoryTest {
                 Reason.DAMAGED,
                 "seg-0000000000000001 at byte",
                 "record ",
-                "quorate-log check " + member,
-                "quorate-log salvage " + member);
+                "quorate log check " + member,
+                "quorate log salvage " + member);
         assertThat(DurableEnsemble.files(directory(), 1, "aside-")).isEmpty();
     }
 
@@ -359,7 +360,7 @@ final class DataDirectoryTest {
         DurableEnsemble.delete(parent.resolve("running"));
         cutThePower(1);
         spoilMeta(1);
-        assertRefused(ensemble(1), Reason.DAMAGED, "meta-a", "the promised epoch is unknown", "quorate-log salvage");
+        assertRefused(ensemble(1), Reason.DAMAGED, "meta-a", "the promised epoch is unknown", "quorate log salvage");
     }
 
     private void spoilMeta(int member) throws IOException {
@@ -416,7 +417,7 @@ final class DataDirectoryTest {
         DurableEnsemble.delete(parent.resolve("running"));
         manySegments(1, 1_000_000);
         Files.delete(DurableEnsemble.files(directory(), 1, "seg-").get(1));
-        assertRefused(ensemble(1), Reason.DAMAGED, "the next segment begins at", "quorate-log salvage");
+        assertRefused(ensemble(1), Reason.DAMAGED, "the next segment begins at", "quorate log salvage");
     }
 
     @Test

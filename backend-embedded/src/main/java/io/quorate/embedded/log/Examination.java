@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It either proves that the files contain all acknowledged records, and notes what a crash left unfinished, or it
  * throws: {@link CorruptStorageException} at the first sign of damage, {@link EnsembleMismatchException} if the files
- * belong to another member, and {@link NewerFormatException} if a newer release wrote them. {@link Recovery} then makes
+ * belong to another member, and {@link UnknownFormatException} if their format is unknown. {@link Recovery} then makes
  * the repairs.
  */
 final class Examination implements Closeable {
@@ -71,8 +71,9 @@ final class Examination implements Closeable {
         }
     }
 
-    void readMeta() throws IOException {
-        MetaStore.Found found = MetaStore.read(disk);
+    /** Reads the meta slots, whose format may be at most the given one. */
+    void readMeta(int newestFormat) throws IOException {
+        MetaStore.Found found = MetaStore.read(disk, newestFormat);
         meta = found.newest();
         damagedMetaSlots = found.damaged();
         boolean hasHistory = names.stream().anyMatch(name -> Names.isSegment(name) || Names.isSnapshot(name));

@@ -74,7 +74,7 @@ public final class MemberStorage implements Closeable {
      *
      * @throws DataDirInUseException if the directory is in use
      * @throws EnsembleMismatchException if it belongs to another cluster, member or incarnation; nothing was changed
-     * @throws NewerFormatException if a newer release wrote to it; nothing was changed
+     * @throws UnknownFormatException if its format is older or newer than this release knows; nothing was changed
      * @throws CorruptStorageException if it is damaged and this is the only member; nothing was changed
      * @throws StorageFullException if there is no space for a new segment
      * @throws StorageFailedException if the disk failed
@@ -100,12 +100,12 @@ public final class MemberStorage implements Closeable {
             throws IOException {
         try {
             return new Recovery(disk, config).recover(lock, null);
-        } catch (NewerFormatException e) {
+        } catch (UnknownFormatException e) {
             throw e.in(disk.location());
         } catch (CorruptStorageException e) {
             if (config.singleMember()) {
-                throw e.withAdvice("No other member has a copy. Examine the files with: quorate-log check "
-                        + disk.location() + "; save the readable part with: quorate-log salvage " + disk.location());
+                throw e.withAdvice("No other member has a copy. Examine the files with: quorate log check "
+                        + disk.location() + "; save the readable part with: quorate log salvage " + disk.location());
             }
             LOG.error("data directory {} is QUARANTINED: {}", disk.location(), e.getMessage());
             Recovery.quarantine(disk, config);

@@ -144,8 +144,8 @@ public record Meta(
     }
 
     /** Returns the content of a sector, or {@code null} if it is no valid slot. */
-    static @Nullable Meta decode(String file, ByteBuffer in) {
-        if (!Sectors.isHeader(file, in, MAGIC, ZabConfig.NEWEST_FORMAT)) {
+    static @Nullable Meta decode(String file, ByteBuffer in, int newestFormat) {
+        if (!Sectors.isHeader(file, in, MAGIC, newestFormat)) {
             return null;
         }
         int format = in.getInt(Sectors.VERSION_AT);

@@ -24,7 +24,7 @@ final class MetaStore {
         this.current = current;
     }
 
-    static Found read(Disk disk) throws IOException {
+    static Found read(Disk disk, int newestFormat) throws IOException {
         List<String> names = disk.list();
         Meta newest = null;
         int damaged = 0;
@@ -33,7 +33,7 @@ final class MetaStore {
                 continue;
             }
             ByteBuffer sector = readSector(disk, name);
-            Meta meta = sector == null ? null : Meta.decode(name, sector);
+            Meta meta = sector == null ? null : Meta.decode(name, sector, newestFormat);
             if (meta != null && (newest == null || meta.sequence() > newest.sequence())) {
                 newest = meta;
             }

@@ -33,7 +33,7 @@ final class Recovery {
     MemberStorage recover(Closeable lock, @Nullable CorruptStorageException quarantined) throws IOException {
         try {
             found.checkNotInvalidated();
-            found.readMeta();
+            found.readMeta(config.newestFormat());
             if (!found.isEmpty()) {
                 found.checkIdentity(config);
                 found.readHistory();
@@ -62,7 +62,7 @@ final class Recovery {
     static void quarantine(Disk disk, StorageConfig config) throws IOException {
         Replacement replacement = new Replacement(disk);
         replacement.discardStaged();
-        Meta old = MetaStore.read(disk).newest();
+        Meta old = MetaStore.read(disk, config.newestFormat()).newest();
         long oldIncarnation = old == null ? 0 : old.identity().incarnation();
         Identity identity = newIdentity(config, oldIncarnation);
         replacement.stageMeta(

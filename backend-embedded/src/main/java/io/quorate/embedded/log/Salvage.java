@@ -49,7 +49,7 @@ final class Salvage {
         replacement.resume();
         replacement.discardStaged();
         try {
-            Meta meta = MetaStore.read(disk).newest();
+            Meta meta = MetaStore.read(disk, ZabConfig.NEWEST_FORMAT).newest();
             Identity old = meta != null ? meta.identity() : ownerOfFiles();
             long incarnation = Math.max(newIncarnation.getAsLong(), old.incarnation() + 1);
             Identity identity = new Identity(old.clusterId(), old.nodeId(), incarnation);

@@ -1,5 +1,6 @@
 package io.quorate.embedded.log;
 
+import io.quorate.embedded.zab.ZabConfig;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
@@ -28,7 +29,7 @@ final class Sectors {
     /**
      * Returns whether a sector is an intact header of a format. If so, moves to the fields after the version.
      *
-     * @throws NewerFormatException if the version is newer than the given one
+     * @throws UnknownFormatException if the version is newer than the given one, or older than the first release
      */
     static boolean isHeader(String file, ByteBuffer sector, long magic, int version) {
         if (sector.limit() < SIZE || sector.getInt(CRC_AT) != crcOf(sector) || sector.getLong() != magic) {
@@ -36,7 +37,9 @@ final class Sectors {
         }
         int found = sector.getInt();
         if (found > version) {
-            throw new NewerFormatException("format " + found + " of " + file);
+            throw UnknownFormatException.newer("format " + found + " of " + file);
+        } else if (found > 0 && found < ZabConfig.OLDEST_FORMAT) {
+            throw UnknownFormatException.older("format " + found + " of " + file);
         }
         sector.getInt();
         return found > 0;

@@ -177,12 +177,13 @@ final class Segment implements Closeable {
     /**
      * Returns the reason why an intact record does not continue the log, or {@code null}.
      *
-     * @throws NewerFormatException if this release does not know the type of the record
+     * @throws UnknownFormatException if this release does not know the type of the record
      */
     @Nullable
     String brokenLink(LogRecordCodec.Stored record, long expectedIndex, long expectedHash, long minEpoch) {
         if (RecordType.of(record.type()) == null) {
-            throw new NewerFormatException("record " + record.index() + " of type " + record.type() + " to " + name);
+            throw UnknownFormatException.newer(
+                    "record " + record.index() + " of type " + record.type() + " to " + name);
         }
         if (record.index() != expectedIndex) {
             return "record " + record.index() + " is in its place";
@@ -308,12 +309,8 @@ final class Segment implements Closeable {
         clearTail();
     }
 
-    /**
-     * Durably overwrites everything after the last record with zeros. Later records may need the present format, so the
-     * header gets its version, too, if an earlier release has written it.
-     */
+    /** Durably overwrites everything after the last record with zeros. */
     void clearTail() throws IOException {
-        file.write(header.encode(), 0);
         writeZeros(end, used);
         used = end;
         file.force(true);

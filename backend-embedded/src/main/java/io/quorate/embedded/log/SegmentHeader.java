@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  */
 record SegmentHeader(Identity owner, LogPoint before) {
     private static final long MAGIC = 0x51524154454C4F47L; // "QRATELOG"
-    /** Since version 2, transactions may have access lists. */
-    private static final int VERSION = 2;
+    /** The format that last changed the layout of this file. */
+    private static final int VERSION = 6;
 
     long firstIndex() {
         return before.index() + 1;

@@ -18,8 +18,8 @@ final class SnapshotFormat {
     static final int TRAILER = BLOCK_HEADER + Long.BYTES + 32;
 
     private static final long MAGIC = 0x51524154534E4150L; // "QRATSNAP"
-    /** Since version 2, nodes may have access lists. */
-    private static final int VERSION = 2;
+    /** The format that last changed the layout of this file. */
+    private static final int VERSION = 6;
 
     /** The first sector. */
     record Header(Identity identity, SnapshotInfo snapshot) {}

@@ -1,5 +1,6 @@
 package io.quorate.embedded.log;
 
+import io.quorate.embedded.zab.ZabConfig;
 import java.util.UUID;
 import java.util.function.LongSupplier;
 
@@ -12,6 +13,7 @@ import java.util.function.LongSupplier;
  *     {@linkplain VotingStatus#AMNESIAC without a vote}, and a single member refuses to start.
  * @param newIncarnation returns a number for a new disk that is larger than all earlier ones, such as the time in
  *     milliseconds
+ * @param newestFormat the newest format that the member knows. The storage refuses a directory with a newer one.
  */
 public record StorageConfig(
         UUID clusterId,
@@ -19,4 +21,17 @@ public record StorageConfig(
         boolean singleMember,
         boolean bootstrap,
         LongSupplier newIncarnation,
-        LogLimits limits) {}
+        LogLimits limits,
+        int newestFormat) {
+
+    /** Creates a configuration for the formats of this release. */
+    public StorageConfig(
+            UUID clusterId,
+            long nodeId,
+            boolean singleMember,
+            boolean bootstrap,
+            LongSupplier newIncarnation,
+            LogLimits limits) {
+        this(clusterId, nodeId, singleMember, bootstrap, newIncarnation, limits, ZabConfig.NEWEST_FORMAT);
+    }
+}

@@ -28,7 +28,8 @@
  *
  * <p>Each file begins with a sector that has a magic number, the version of its format, and a checksum in its last four
  * bytes. These three keep their positions in every version, so that an older release can distinguish a newer file from
- * a damaged one. Segments and snapshots of version 2 have the layout of version 1, but may contain access lists.
+ * a damaged one. The version of the meta slots is the format of the whole directory, which the ensemble can raise.
+ * Versions below 6 are from development builds. A member refuses them like newer ones, and changes nothing.
  *
  * <h3>Segment</h3>
  *
@@ -36,7 +37,7 @@
  *
  * <pre>
  *   header    0  8  magic "QRATELOG"        record    0  4  length of fields and body (33 + body)
- *             8  4  version, 1 or 2                   4  4  CRC of salt, fields and body
+ *             8  4  version, 6                        4  4  CRC of salt, fields and body
  *            12  4  0                                 8  4  number of its sectors that are all zeros
  *            16 16  cluster id                       12  4  CRC of salt and bytes 0 to 11
  *            32  8  node id                          16  8  epoch
@@ -57,7 +58,7 @@
  *
  * <pre>
  *     0  8  magic "QRATMETA"              72  8  hash of the member list
- *     8  4  version, 1                    80  8  accepted epoch
+ *     8  4  version, 6                    80  8  accepted epoch
  *    12  4  0                             88  1  1 if the accepted leader is known
  *    16  8  sequence number               89 16  its node id and incarnation
  *    24 16  cluster id                   105  1  1 if bootstrapped
@@ -72,7 +73,7 @@
  *
  * <pre>
  *   header    0  8  magic "QRATSNAP"        blocks    0  4  length, 1 to 65536
- *             8  4  version, 1 or 2                   4  4  CRC of block number (8 bytes) and data
+ *             8  4  version, 6                        4  4  CRC of block number (8 bytes) and data
  *            12  4  0                                 8  .  data
  *            16 16  cluster id              trailer   0  4  -1
  *            32  8  node id                           4  4  CRC of number of blocks and bytes 8 to 47

@@ -36,18 +36,20 @@ class DurableRecovery {
     private final EnsembleDirectory ensemble;
     final int member;
     private final LongSupplier wallMillis;
+    private final int newestFormat;
 
-    DurableRecovery(EnsembleDirectory ensemble, int member, LongSupplier wallMillis) {
+    DurableRecovery(EnsembleDirectory ensemble, int member, LongSupplier wallMillis, int newestFormat) {
         this.ensemble = ensemble;
         this.member = member;
         this.wallMillis = wallMillis;
+        this.newestFormat = newestFormat;
     }
 
     Found open() throws IOException {
         UUID cluster = ensemble.open();
         boolean single = ensemble.isOnlyVoter(member);
-        StorageConfig config =
-                new StorageConfig(cluster, member, single, ensemble.isNew(member), wallMillis, ensemble.disks.limits());
+        StorageConfig config = new StorageConfig(
+                cluster, member, single, ensemble.isNew(member), wallMillis, ensemble.disks.limits(), newestFormat);
         MemberStorage storage = MemberStorage.open(ensemble.disks.member(member), config);
         try {
             noteMemberList(storage);

@@ -209,7 +209,7 @@ public final class EnsembleDirectory implements Closeable {
         if (content == DirectoryContent.ENSEMBLE) {
             throw new EnsembleMismatchException(disk.location() + " holds members, but the file " + FILE
                     + " that says whose they are is missing; put it back (one line: " + VERSION
-                    + ", the cluster id, the number of members; quorate-log check " + disk.location()
+                    + ", the cluster id, the number of members; quorate log check " + disk.location()
                     + "/member-1 prints the cluster id), or choose an empty directory");
         }
         if (use == Use.RECOVERY) {

@@ -6,14 +6,12 @@ import io.quorate.embedded.tree.Prefetcher;
 import io.quorate.embedded.tree.Request;
 import io.quorate.embedded.tree.Result;
 import io.quorate.embedded.tree.SessionView;
-import io.quorate.embedded.tree.TreeOp;
 import io.quorate.embedded.tree.Txn;
 import io.quorate.embedded.tree.TxnCodec;
 import io.quorate.embedded.tree.ValidationResult;
 import io.quorate.embedded.tree.Validator;
 import io.quorate.embedded.zab.Event;
 import io.quorate.embedded.zab.MemberChange;
-import io.quorate.embedded.zab.ZabConfig;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -82,9 +80,6 @@ final class LeaderDuties {
 
     private @Nullable Validator validator;
     private boolean draining;
-
-    /** Whether a waiting request has a path that the present format does not allow. */
-    private boolean needsFormat;
 
     /** Whether the last request came from a port. */
     private boolean portsTurn;
@@ -171,14 +166,8 @@ final class LeaderDuties {
         if (why != null) {
             serving.answer(connection, new PeerMessage.ControlAnswered(control.id(), 0, why));
         } else {
-            needsFormat |= member.format() < ZabConfig.LONG_PATHS && createsLongPath(request);
             portRequests.add(request instanceof Request.OfSession of ? of.session() : 0, incoming, weight);
         }
-    }
-
-    private static boolean createsLongPath(Request request) {
-        return request instanceof Request.Batch batch
-                && batch.ops().stream().anyMatch(op -> op instanceof TreeOp.Create && op.hasLongPath());
     }
 
     /** Queues an operation. If too much waits it fails in its turn, and its content is dropped now. */
@@ -359,19 +348,12 @@ final class LeaderDuties {
                 || member.disk.backlog.isFull()) {
             return false;
         }
-        if (needsFormat) {
-            // The record of the format comes first, so that an earlier release refuses the directory.
-            needsFormat = false;
-            member.step(new Event.NeedFormat());
-            return true;
-        }
         long last = 0;
         int taken = 0;
         int count = 0;
         long bytes = 0;
         long now = wallMillis.getAsLong();
         current.limitTo(member.stateLimit());
-        codec.use(member.format());
         long portUntil = portRequests.isEmpty() ? 0 : monotonicNanos.getAsLong() + PORT_SLICE_NANOS;
         while (next != 0 && count < MAX_BATCH && bytes < maxBatchBytes) {
             if (taken++ % Prefetcher.GROUP == 0 && requests.size() > 1 && Prefetcher.helps(member.state())) {

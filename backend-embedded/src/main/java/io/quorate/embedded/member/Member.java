@@ -10,7 +10,6 @@ import io.quorate.embedded.zab.MemberList;
 import io.quorate.embedded.zab.RoleName;
 import io.quorate.embedded.zab.Roster;
 import io.quorate.embedded.zab.StorageCompletion;
-import io.quorate.embedded.zab.ZabConfig;
 import io.quorate.embedded.zab.ZabPeer;
 import java.util.Optional;
 import java.util.Set;
@@ -52,7 +51,6 @@ public final class Member {
     private Roster roster = Roster.EMPTY;
     private MemberList members;
     private int size;
-    private int format = Roster.EMPTY.format();
     private RemovalDelays removalDelays = RemovalDelays.DEFAULT;
     private int stopTicks;
     private boolean handingOver;
@@ -168,16 +166,6 @@ public final class Member {
         return members;
     }
 
-    /** Returns whether all members can read {@linkplain ZabConfig#LONG_PATHS long paths}. */
-    public boolean allowsLongPaths() {
-        return format >= ZabConfig.LONG_PATHS || settings.zab().raisesFormatOnDemand();
-    }
-
-    /** Returns the format that all members know, as far as this one has applied that. */
-    int format() {
-        return format;
-    }
-
     /** Returns how many members count in quorums. */
     int size() {
         return size;
@@ -200,11 +188,10 @@ public final class Member {
             connected().forEach(other -> serving.introduceMembers(links.to(other)));
             log.info("member {} knows that the members are {}", id(), members);
         }
-        format = roster.format();
-        if (format != before.format()) {
+        if (roster.format() != before.format()) {
             log.info(
                     "all members know format {}: member {} cannot return to a release that does not know it",
-                    format,
+                    roster.format(),
                     id());
         }
     }

@@ -61,7 +61,11 @@ public final class MemberSlot {
         MemberStore store = directory == null
                 ? memory
                 : new DurableStore(
-                        new DurableRecovery(directory, id, () -> newDisk(settings)),
+                        new DurableRecovery(
+                                directory,
+                                id,
+                                () -> newDisk(settings),
+                                settings.zab().format()),
                         new DiskWatch(id, slowDiskNanos, settings.monotonicNanos()),
                         new StorageThreads(id, driving));
         Member started = new Member(settings, network.endpoint(id), storage.apply(store), wakeUp);

@@ -129,7 +129,6 @@ final class Dialer {
                 Answer unused = visit(member, address, Handshake.Purpose.NOTICE, "");
             }
         } catch (IOException e) {
-            // An earlier release does not know notices.
             log.debug("member {} could not notify member {}: {}", settings.member(), member, e.toString());
         }
     }

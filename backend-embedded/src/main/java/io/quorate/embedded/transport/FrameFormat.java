@@ -1,6 +1,5 @@
 package io.quorate.embedded.transport;
 
-import io.quorate.embedded.zab.ZabConfig;
 import java.nio.ByteBuffer;
 
 /**
@@ -21,8 +20,8 @@ import java.nio.ByteBuffer;
  *     62      …  body
  * </pre>
  *
- * <p>If both ends know format {@value #SHORT_FRAMES}, all frames after the handshake leave out the fields from the
- * cluster to the connection, which never change. The checksum still covers them.
+ * <p>All frames after the handshake leave out the fields from the cluster to the connection, which never change. The
+ * checksum still covers them.
  *
  * <p>A message longer than {@link #PART_BYTES} is sent as several frames: {@link #PART}s, and a last one of its own
  * type. {@linkplain #isUrgent Urgent} frames may come between them.
@@ -31,20 +30,15 @@ final class FrameFormat {
 
     /**
      * The version of the frames and of the handshake. Do not change it: members with different versions refuse each
-     * other. To change what members send, add a {@linkplain ZabConfig#NEWEST_FORMAT format}.
+     * other. To change what members send, add a {@linkplain #NEWEST format}.
      */
     static final int VERSION = 3;
 
-    /** The first format in which frames leave out who sends them. */
-    static final int SHORT_FRAMES = 2;
+    /** The oldest format of a connection that this release knows. Development builds used the lower numbers. */
+    static final int OLDEST = 6;
 
-    /**
-     * The first format in which members send {@linkplain PeerMessage.Report reports}. It changes nothing in the log.
-     */
-    static final int REPORTS = 5;
-
-    /** The newest format of a connection. The next format of the log must be larger than {@link #REPORTS}. */
-    static final int NEWEST = Math.max(REPORTS, ZabConfig.NEWEST_FORMAT);
+    /** The newest format of a connection that this release knows. It is independent of the format of the log. */
+    static final int NEWEST = OLDEST;
 
     static final int PREFIX_BYTES = 8;
 

@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  * including their new nonces. So an attacker cannot replay a proof, or return it to its author. With certificates, the
  * cluster key is optional, and the proofs are empty. A probe ends after WELCOME.
  *
- * <p>Both say which format is the newest that they know. On this connection, they use the older one.
+ * <p>Both say which format is the newest that they know. On this connection, they use the older one. An end that no
+ * longer knows that format refuses the other.
  *
  * <p>A member of a recovered cluster adds its {@link ClusterGeneration}, and marks the purpose or the standing. Only
  * members of the same generation may join.
@@ -87,7 +88,8 @@ final class Handshake {
      *
      * @param members the members that may connect
      * @param bootstrapStatus returns the answer to a probe
-     * @param format the newest format that it knows
+     * @param oldestFormat the oldest format that it knows
+     * @param newestFormat the newest format that it knows
      */
     record Self(
             UUID cluster,
@@ -95,14 +97,15 @@ final class Handshake {
             long incarnation,
             AddressBook members,
             Supplier<BootstrapStatus> bootstrapStatus,
-            int format) {
+            int oldestFormat,
+            int newestFormat) {
 
         ClusterGeneration generation() {
             return members.generation();
         }
 
         Self(UUID cluster, int id, long incarnation, AddressBook members, Supplier<BootstrapStatus> bootstrapStatus) {
-            this(cluster, id, incarnation, members, bootstrapStatus, FrameFormat.NEWEST);
+            this(cluster, id, incarnation, members, bootstrapStatus, FrameFormat.OLDEST, FrameFormat.NEWEST);
         }
     }
 
@@ -194,7 +197,7 @@ final class Handshake {
             writer.write(PROOF, proof(DIALER, mine, peer, hello, welcome));
             byte[] unused = expect(reader, ACCEPTED);
         }
-        int format = Math.min(answer.format(), self.format());
+        int format = Math.min(answer.format(), self.newestFormat());
         return begin(new Established(purpose, peer, answer.bootstrapStatus(), reader, writer, format));
     }
 
@@ -233,6 +236,9 @@ final class Handshake {
             byte[] covered = Arrays.copyOf(welcome, welcome.length - 1 - proof.length);
             if (!isProved(proof, ACCEPTOR, peer, mine, hello, covered)) {
                 throw refused(Refusal.PROOF, peer);
+            }
+            if (format < self.oldestFormat()) {
+                throw refused(Refusal.FORMAT, peer);
             }
             self.generation().learn(standing.generation());
             return new Welcome(standing.value(), format);
@@ -297,7 +303,7 @@ final class Handshake {
             check(admission.apply(peer), peer, writer);
         }
         writer.write(ACCEPTED, new byte[0]);
-        int format = Math.min(greeting.format(), self.format());
+        int format = Math.min(greeting.format(), self.newestFormat());
         return begin(new Established(greeting.purpose(), peer, BootstrapStatus.UNKNOWN, reader, writer, format));
     }
 
@@ -320,7 +326,9 @@ final class Handshake {
     }
 
     private @Nullable Refusal refusal(LinkIdentity peer, Hello hello, IntPredicate certified) {
-        if (hello.purpose() == Purpose.NOTICE) {
+        if (hello.format() < self.oldestFormat()) {
+            return Refusal.FORMAT;
+        } else if (hello.purpose() == Purpose.NOTICE) {
             // This member knows no identity of the sender, so the cluster key or a trusted certificate must suffice.
             return peer.sender() < 1 || peer.sender() > ZabConfig.MAX_MEMBERS ? Refusal.UNKNOWN_MEMBER : null;
         }
@@ -386,12 +394,10 @@ final class Handshake {
         return new RefusedException(refusal, peer.sender(), "member " + peer.sender() + " " + refusal.what);
     }
 
-    /** Changes to the format that both ends know. */
+    /** Changes to frames without their sender. */
     private static Established begin(Established connection) {
-        if (connection.format() >= FrameFormat.SHORT_FRAMES) {
-            connection.reader().omitIdentity();
-            connection.writer().omitIdentity();
-        }
+        connection.reader().omitIdentity();
+        connection.writer().omitIdentity();
         return connection;
     }
 
@@ -404,7 +410,7 @@ final class Handshake {
         byte[] nonce = new byte[NONCE_BYTES];
         random.nextBytes(nonce);
         output.fixed(self.members().listHash());
-        output.number(self.format());
+        output.number(self.newestFormat());
         output.raw(nonce);
     }
 

@@ -23,7 +23,8 @@ enum Refusal {
     FOREIGN_RECOVERY(
             10,
             "has data of a recovery that the voter does not know. If that is from a former cluster, move the"
-                    + " observer's directory away");
+                    + " observer's directory away"),
+    FORMAT(11, "runs a release that is too old, so that the two share no format: upgrade it");
 
     final int number;
 

@@ -95,10 +95,6 @@ final class TcpLink {
         return established.peer().sender();
     }
 
-    boolean knowsReports() {
-        return established.format() >= FrameFormat.REPORTS;
-    }
-
     long incarnation() {
         return established.peer().incarnation();
     }

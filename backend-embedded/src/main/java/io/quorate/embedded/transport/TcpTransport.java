@@ -104,7 +104,7 @@ final class TcpTransport implements Transport {
     }
 
     void report(PeerMessage.Report report) {
-        byId.values().stream().filter(TcpLink::knowsReports).forEach(link -> send(link.id, report));
+        byId.values().forEach(link -> send(link.id, report));
     }
 
     @Override
@@ -237,9 +237,7 @@ final class TcpTransport implements Transport {
     // ---- called by threads that connect
 
     synchronized Map<Integer, String> reports() {
-        return byMember.values().stream()
-                .filter(TcpLink::knowsReports)
-                .collect(Collectors.toMap(TcpLink::member, link -> link.report));
+        return byMember.values().stream().collect(Collectors.toMap(TcpLink::member, link -> link.report));
     }
 
     synchronized boolean isConnected(int member) {

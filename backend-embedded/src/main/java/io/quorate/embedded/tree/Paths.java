@@ -84,14 +84,14 @@ final class Paths {
     static boolean mayBeKey(String path) {
         int end = 1 + RESERVED.length();
         boolean reserved = path.startsWith(RESERVED, 1) && (path.length() == end || path.charAt(end) == '/');
-        return !reserved && !exceeds(path, Key.MAX_BYTES) && depth(path) <= Key.MAX_DEPTH;
+        return !reserved && !isTooLongForKey(path) && depth(path) <= Key.MAX_DEPTH;
     }
 
-    /** Returns whether a path has more than the given bytes, or a name that is too long for a {@link Key}. */
-    static boolean exceeds(String path, int maxBytes) {
+    /** Returns whether a path, or one of its names, is too long for a {@link Key}. */
+    private static boolean isTooLongForKey(String path) {
         int bytes = utf8Length(path);
-        if (bytes <= Key.MAX_SEGMENT_BYTES || bytes > maxBytes) {
-            return bytes > maxBytes;
+        if (bytes <= Key.MAX_SEGMENT_BYTES || bytes > Key.MAX_BYTES) {
+            return bytes > Key.MAX_BYTES;
         }
         return Arrays.stream(path.split("/")).anyMatch(name -> utf8Length(name) > Key.MAX_SEGMENT_BYTES);
     }

@@ -95,9 +95,9 @@ public final class SnapshotLoader {
             throw new MalformedDataException("the bytes are not a snapshot");
         }
         int version = input.octet();
-        if (version < 1 || version > SnapshotWriter.VERSION) {
+        if (version != SnapshotWriter.VERSION) {
             throw new MalformedDataException("a snapshot of version " + version
-                    + " needs another release: this one reads 1 to " + SnapshotWriter.VERSION);
+                    + " needs another release: this one reads " + SnapshotWriter.VERSION);
         }
         begun = true;
         index = input.number();

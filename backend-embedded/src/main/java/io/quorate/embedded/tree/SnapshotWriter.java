@@ -19,11 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SnapshotWriter implements AutoCloseable {
 
-    /**
-     * The version of the format. If you raise it, also raise that of the snapshot files, as with
-     * {@link TxnCodec#VERSION}. Version 1 had no access lists and no members.
-     */
-    public static final int VERSION = 2;
+    /** The version of the records. Another version needs another {@linkplain ZabConfig#NEWEST_FORMAT format}. */
+    static final int VERSION = 2;
 
     static final long MAGIC = 0x514E_5450_534E_4150L;
 

@@ -14,9 +14,6 @@ public sealed interface TreeOp {
     /** The most bytes of a path. One name may have nearly all of them. */
     int MAX_PATH_BYTES = 32 << 10;
 
-    /** The most bytes of a path that releases before format 4 can read. */
-    int MAX_SHORT_PATH_BYTES = 2 * Key.MAX_BYTES;
-
     /** The most segments of a path. */
     int MAX_DEPTH = 2 * Key.MAX_DEPTH;
 
@@ -25,13 +22,6 @@ public sealed interface TreeOp {
 
     /** Returns the path of the node. */
     String path();
-
-    /** Returns whether the path, or one of its names, is too long for releases before format 4. */
-    default boolean hasLongPath() {
-        // The leader appends a number of up to eleven characters.
-        boolean sequential = this instanceof Create create && create.mode().isSequential();
-        return Paths.exceeds(sequential ? path() + Integer.MIN_VALUE : path(), MAX_SHORT_PATH_BYTES);
-    }
 
     /**
      * Creates a node. Its parent must exist.

@@ -11,16 +11,8 @@ import java.util.List;
  */
 public final class TxnCodec {
 
-    /**
-     * The first byte, as long as some member may run a release that knows no newer one. Version 1 had no access lists.
-     */
-    public static final int VERSION = 2;
-
-    /**
-     * The first byte since {@linkplain ZabConfig#NEWEST_FORMAT format 2}. The result follows the changes, and need not
-     * repeat them.
-     */
-    public static final int SHORT_VERSION = 3;
+    /** The first byte. Another version needs another {@linkplain ZabConfig#NEWEST_FORMAT format}. */
+    static final int VERSION = 3;
 
     private static final int NO_OP = 0;
     private static final int OPEN_SESSION = 1;
@@ -37,16 +29,9 @@ public final class TxnCodec {
     private static final int RESTRICTED = 64;
 
     private final BinaryOutput output = new BinaryOutput(512);
-    private int version = VERSION;
 
-    /** Creates an encoder for the oldest format. */
+    /** Creates an encoder. */
     public TxnCodec() {}
-
-    /** Encodes transactions in another format from now on. */
-    public TxnCodec use(int format) {
-        version = format == ZabConfig.OLDEST_FORMAT ? VERSION : SHORT_VERSION;
-        return this;
-    }
 
     /** Returns the bytes of a transaction in a new array. */
     public byte[] encode(Txn txn) {
@@ -63,17 +48,17 @@ public final class TxnCodec {
         }
         BinaryInput input = new BinaryInput(buffer);
         int version = input.octet();
-        if (version < 1 || version > SHORT_VERSION) {
-            throw new MalformedDataException("a transaction of version " + version
-                    + " needs another release: this one reads 1 to " + SHORT_VERSION);
+        if (version != VERSION) {
+            throw new MalformedDataException(
+                    "a transaction of version " + version + " needs another release: this one reads " + VERSION);
         }
-        Txn txn = read(input, version);
+        Txn txn = read(input);
         input.end();
         return txn;
     }
 
     private void write(Txn txn) {
-        output.octet(version);
+        output.octet(VERSION);
         if (txn instanceof Txn.Write write) {
             writeWrite(write);
         } else if (txn instanceof Txn.OpenSession open) {
@@ -100,16 +85,12 @@ public final class TxnCodec {
         output.number(write.operation());
         output.number(write.acknowledged());
         output.signed(write.timeMillis());
-        if (version == VERSION) {
-            AnswerCodec.writeResult(output, write.result());
-        }
         output.number(write.changes().size());
         for (NodeChange change : write.changes()) {
             writeChange(change);
         }
-        if (version == SHORT_VERSION) {
-            AnswerCodec.writeResult(output, write.result(), write.changes());
-        }
+        // The result follows the changes, so that it need not repeat their paths.
+        AnswerCodec.writeResult(output, write.result(), write.changes());
     }
 
     private void writeChange(NodeChange change) {
@@ -155,14 +136,14 @@ public final class TxnCodec {
         }
     }
 
-    private static Txn read(BinaryInput input, int version) {
+    private static Txn read(BinaryInput input) {
         int type = input.octet();
         return switch (type) {
             case NO_OP -> new Txn.NoOp();
             case OPEN_SESSION -> readOpenSession(input);
             case CLOSE_SESSION ->
                 new Txn.CloseSession(input.positive(), input.flag(), input.signed(), readDeletions(input));
-            case WRITE -> readWrite(input, version);
+            case WRITE -> readWrite(input);
             case REAP -> new Txn.Reap(input.signed(), readDeletions(input));
             default -> throw new MalformedDataException("no transaction has the type " + type);
         };
@@ -178,7 +159,7 @@ public final class TxnCodec {
         return new Txn.OpenSession(password, timeoutMillis, ownerName, input.signed());
     }
 
-    private static Txn readWrite(BinaryInput input, int version) {
+    private static Txn readWrite(BinaryInput input) {
         long session = input.positive();
         long operation = input.positive();
         long acknowledged = input.number();
@@ -187,9 +168,8 @@ public final class TxnCodec {
                     "operation " + operation + " cannot follow the acknowledgement of " + acknowledged);
         }
         long timeMillis = input.signed();
-        Result first = version < SHORT_VERSION ? AnswerCodec.readResult(input) : null;
         List<NodeChange> changes = input.list(TreeLimits.HARD_TXN_BYTES, TxnCodec::readChange);
-        Result result = first == null ? AnswerCodec.readResult(input, changes) : first;
+        Result result = AnswerCodec.readResult(input, changes);
         return new Txn.Write(session, operation, acknowledged, timeMillis, changes, result);
     }
 

@@ -1,6 +1,7 @@
 package io.quorate.embedded.tree;
 
 import io.quorate.Bytes;
+import io.quorate.Key;
 import io.quorate.spi.QueueEntry;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,9 @@ final class Znode {
      * key.
      */
     static final int OWNED_BYTES = 300;
+
+    /** A path with more bytes counts in the size of its node. */
+    private static final int LONG_PATH_BYTES = 2 * Key.MAX_BYTES;
 
     /** The {@link #czxid} of a node whose record the snapshot loader has not read yet. */
     static final long UNREAD = -1;
@@ -182,7 +186,7 @@ final class Znode {
      */
     private static int sizeInBytes(NodeKind kind, int pathLength, int nameLength, int dataLength, AccessList access) {
         int owned = kind == NodeKind.EPHEMERAL ? OWNED_BYTES + pathLength : 0;
-        int longPath = owned == 0 && pathLength > TreeOp.MAX_SHORT_PATH_BYTES ? pathLength - nameLength : 0;
+        int longPath = owned == 0 && pathLength > LONG_PATH_BYTES ? pathLength - nameLength : 0;
         return OVERHEAD_BYTES + owned + longPath + nameLength + dataLength + access.sizeInBytes();
     }
 

@@ -35,9 +35,6 @@ public interface Event {
      */
     record ChangeMembers(long ticket, MemberChange change) implements Event {}
 
-    /** The next proposals need the newest format, see {@link ZabConfig#raisesFormatOnDemand}. */
-    record NeedFormat() implements Event {}
-
     /**
      * If this member leads, it should hand over to its most recent follower.
      *

@@ -433,15 +433,6 @@ final class Leading extends Role {
         considerCommit();
     }
 
-    @Override
-    void needFormat() {
-        if (takesProposals()
-                && peer.config.raisesFormatOnDemand()
-                && log.roster().format() < peer.config.format()) {
-            log.append(RecordType.FORMAT, Roster.payloadOf(peer.config.format()), null);
-        }
-    }
-
     /** Hands over first if this member is to be removed. The next leader gets the request again. */
     @Override
     void changeMembers(Event.ChangeMembers e) {
@@ -560,7 +551,6 @@ final class Leading extends Role {
         long durable = log.durableIndex();
         if (phase == Phase.BROADCAST
                 && durable > readIndex()
-                && log.roster().format() >= ZabConfig.LEADER_ACKS
                 && learners.sendAck(new Message.Ack(chosenEpoch, durable))) {
             announcedDurable = durable;
         }

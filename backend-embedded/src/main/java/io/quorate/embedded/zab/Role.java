@@ -50,8 +50,6 @@ sealed class Role permits Looking, Following, Leading {
 
     void changeMembers(Event.ChangeMembers e) {}
 
-    void needFormat() {}
-
     void handOver(Set<Integer> unsuited) {}
 
     void onTransferProgress(int member) {}

@@ -41,29 +41,14 @@ public record ZabConfig(
      */
     public static final int MAX_VOTERS = 7;
 
-    /** The format with which each ensemble begins. */
-    public static final int OLDEST_FORMAT = 1;
-
-    /** The first format in which a leader acknowledges records to its followers, see {@link Message.Ack}. */
-    static final int LEADER_ACKS = 3;
-
-    /** The first format in which a path may have more than 2,048 bytes, and a name more than 255. */
-    public static final int LONG_PATHS = 4;
-
     /**
-     * The newest format that this release knows. Since format 2, frames leave out their sender after the handshake, and
-     * transactions name new tickets only once. Since format 3, followers can commit before their leader. Since format
-     * 4, paths can be long.
+     * The format with which each ensemble begins. Development builds before the first release used the lower numbers,
+     * and a member refuses their files.
      */
-    public static final int NEWEST_FORMAT = 4;
+    public static final int OLDEST_FORMAT = 6;
 
-    /**
-     * Returns whether the ensemble keeps an older format until it needs the newest. All its members then run the same
-     * release.
-     */
-    public boolean raisesFormatOnDemand() {
-        return raisesTo < format;
-    }
+    /** The newest format that this release knows. The package comment says how to add one. */
+    public static final int NEWEST_FORMAT = OLDEST_FORMAT;
 
     /** Returns the default times, for a tick of a tenth of the election timeout. */
     public static ZabConfig of(int self, long incarnation, List<Integer> members, int raisesTo) {

@@ -169,8 +169,6 @@ public final class ZabPeer {
             if (standsAside && role.name == RoleName.FOLLOWING) {
                 look(0);
             }
-        } else if (event instanceof Event.NeedFormat) {
-            role.needFormat();
         } else if (event instanceof Event.HandOver e) {
             role.handOver(e.unsuited());
         } else if (event instanceof Event.TransferProgress e) {

@@ -178,6 +178,9 @@
  * the member. Either way an operator has to start the newer release again, and the member loses nothing. If the record
  * is lost with its leader, the next leader logs another one.
  *
+ * <p>There is one format so far. To add one, raise {@code ZabConfig.NEWEST_FORMAT}, and write the new form only when
+ * the {@code Roster} has that format. Tests pretend a next format through {@code ZabConfig}.
+ *
  * <h2>Assumptions</h2>
  *
  * <ul>

@@ -454,12 +454,6 @@ final class ClientConnection {
             exchange.answer = output -> ErrorCode.SYSTEM_ERROR;
             warn("disk", "the disks of the members are full; delete nodes or add space");
         }
-        if (exchange.answer == null && serving.isPresent() && !serving.get().allowsLongPaths()) {
-            exchange.answer = write.refusalOfLongPath();
-            if (exchange.answer != null) {
-                warn("long path", "a name is too long for members of an earlier release; upgrade all members");
-            }
-        }
         Request batch = new Request.Batch(session, connection, identities.all(), write.ops());
         replies.resize(exchange, batch.weight());
         if (exchange.answer == null) {

@@ -238,19 +238,6 @@ final class ClientWrite {
                 : failed(0, items.get(0).error());
     }
 
-    /**
-     * Returns the answer if an operation has a path that members of an earlier release cannot read, or {@code null}.
-     */
-    @Nullable
-    Answer refusalOfLongPath() {
-        for (int i = 0; i < items.size(); i++) {
-            if (items.get(i).op().hasLongPath()) {
-                return failed(i, ErrorCode.BAD_ARGUMENTS);
-            }
-        }
-        return null;
-    }
-
     /** Returns whether the write may take more memory and disk than it frees. */
     boolean needsRoom() {
         return items.stream().anyMatch(item -> item.type() != OpCode.DELETE && item.type() != OpCode.CHECK);

@@ -34,7 +34,7 @@ class BootTest {
         assertThat(refused)
                 .hasMessageStartingWith("corrupt storage: " + file + " at byte ")
                 .hasMessageContaining(", record " + index + ": ")
-                .hasMessageContaining("quorate-log salvage simulated");
+                .hasMessageContaining("quorate log salvage simulated");
         assertThat(single.list()).isEqualTo(names);
 
         SimulatedDisk cluster = disk.afterProcessDeath();
@@ -93,7 +93,7 @@ class BootTest {
         storage.close();
         assertThatThrownBy(() -> MemberStorage.open(disk, Given.singleMember()))
                 .isInstanceOf(CorruptStorageException.class)
-                .hasMessageContaining("quorate-log salvage");
+                .hasMessageContaining("quorate log salvage");
         new Salvage(disk, Given.SMALL).run(() -> 300);
         MemberStorage salvaged = MemberStorage.open(disk, Given.singleMember());
         assertThat(salvaged.meta().votingStatus()).isEqualTo(VotingStatus.SALVAGED);

@@ -50,7 +50,7 @@ class FormatTest {
     @Test
     void aSegmentBeginsWithItsHeader() {
         assertThat(text(segmentBytes, 0)).isEqualTo("QRATELOG");
-        assertThat(segment.getInt(8)).isEqualTo(2);
+        assertThat(segment.getInt(8)).isEqualTo(6);
         assertThat(segment.getLong(16)).isEqualTo(Given.CLUSTER.getMostSignificantBits());
         assertThat(segment.getLong(32)).isEqualTo(1);
         assertThat(segment.getLong(40)).isEqualTo(100);
@@ -86,7 +86,7 @@ class FormatTest {
     void aMetaSlotFollowsItsLayout() {
         assertThat(disk.content(Names.META_B)).isEqualTo(metaBytes);
         assertThat(text(metaBytes, 0)).isEqualTo("QRATMETA");
-        assertThat(meta.getInt(8)).isEqualTo(1);
+        assertThat(meta.getInt(8)).isEqualTo(6);
         assertThat(meta.getLong(16))
                 .as("sequence: created, opened, member list, epoch")
                 .isEqualTo(4);

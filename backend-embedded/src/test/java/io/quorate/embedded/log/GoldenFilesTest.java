@@ -3,23 +3,19 @@ package io.quorate.embedded.log;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.embedded.GoldenFile;
 import io.quorate.embedded.zab.EpochPromise;
 import io.quorate.embedded.zab.LogPoint;
 import io.quorate.embedded.zab.LogRecord;
 import io.quorate.embedded.zab.RecordType;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Compares this release with files that an earlier one wrote: it reads all formats, and it writes the same bytes in the
- * present one.
+ * The storage writes the frozen bytes of its format, and reads them.
  *
  * <p>The resources list each file with its length, and the rows of 32 bytes that are not zero.
  */
@@ -95,11 +91,11 @@ class GoldenFilesTest {
         return text.toString();
     }
 
-    private static String golden(String files, int version) throws IOException {
-        String name = files + "-" + version + ".txt";
-        try (InputStream in = GoldenFilesTest.class.getResourceAsStream("/log/" + name)) {
-            return new String(Objects.requireNonNull(in, name).readAllBytes(), UTF_8);
-        }
+    /** Compares the written files with the frozen ones, and opens those. */
+    private MemberStorage openGolden(String name) throws IOException {
+        String golden = GoldenFile.text("log/" + name + ".txt", files());
+        assertThat(files()).isEqualTo(golden);
+        return Given.open(diskWith(golden));
     }
 
     private static SimulatedDisk diskWith(String files) {
@@ -129,15 +125,9 @@ class GoldenFilesTest {
     }
 
     @Test
-    void logIsWrittenAsBefore() throws IOException {
+    void logIsWrittenAsBeforeAndRead() throws IOException {
         writeLog();
-        assertThat(files()).isEqualTo(golden("written", 2));
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void logOfAnEarlierReleaseIsRead(int version) throws IOException {
-        MemberStorage storage = Given.open(diskWith(golden("written", version)));
+        MemberStorage storage = openGolden("written");
         assertThat(storage.report().outcome()).isEqualTo(RecoveryReport.Outcome.CLEAN);
         assertThat(records(storage))
                 .containsExactly(
@@ -158,25 +148,10 @@ class GoldenFilesTest {
         }
     }
 
-    /** Otherwise an earlier release would find records in it that it cannot read, and take them for damage. */
     @Test
-    void reopenedLogOfAnEarlierReleaseGetsThePresentFormat() throws IOException {
-        SimulatedDisk old = diskWith(golden("written", 1));
-        Given.open(old).close();
-        List<String> segments = old.list().stream().filter(Names::isSegment).toList();
-        assertThat(old.content(segments.get(segments.size() - 1))).startsWith("QRATELOG\0\0\0\2".getBytes(UTF_8));
-    }
-
-    @Test
-    void installedSnapshotIsWrittenAsBefore() throws IOException {
+    void installedSnapshotIsWrittenAsBeforeAndRead() throws IOException {
         installSnapshot();
-        assertThat(files()).isEqualTo(golden("installed", 2));
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void installedSnapshotOfAnEarlierReleaseIsRead(int version) throws IOException {
-        MemberStorage storage = Given.open(diskWith(golden("installed", version)));
+        MemberStorage storage = openGolden("installed");
         assertThat(storage.report().outcome()).isEqualTo(RecoveryReport.Outcome.CLEAN);
         assertThat(records(storage)).containsExactly("NEWLEADER(6,15) leader 2");
         assertThat(storage.log().pointAt(storage.log().firstIndex() - 1)).isEqualTo(INSTALLED);

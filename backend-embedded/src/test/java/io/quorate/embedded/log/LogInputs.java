@@ -1,6 +1,7 @@
 package io.quorate.embedded.log;
 
 import io.quorate.embedded.zab.LogPoint;
+import io.quorate.embedded.zab.ZabConfig;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -17,8 +18,8 @@ public final class LogInputs {
     /** Reads a meta slot with a valid checksum. */
     public static void meta(byte[] input) {
         try {
-            Meta unused = Meta.decode(Names.META_A, sector(input));
-        } catch (NewerFormatException e) {
+            Meta unused = Meta.decode(Names.META_A, sector(input), ZabConfig.NEWEST_FORMAT);
+        } catch (UnknownFormatException e) {
             // Refused.
         }
     }
@@ -27,7 +28,7 @@ public final class LogInputs {
     public static void segmentHeader(byte[] input) {
         try {
             SegmentHeader unused = SegmentHeader.decode(Names.segment(1), sector(input));
-        } catch (NewerFormatException e) {
+        } catch (UnknownFormatException e) {
             // Refused.
         }
     }
@@ -63,7 +64,7 @@ public final class LogInputs {
         disk.put(Names.snapshot(3), content);
         try {
             SnapshotFormat.Header unused = SnapshotFileReader.verify(disk, Names.snapshot(3));
-        } catch (IOException | CorruptStorageException | NewerFormatException e) {
+        } catch (IOException | CorruptStorageException | UnknownFormatException e) {
             // Refused.
         }
         if (disk.openFiles() > 0) {

@@ -15,6 +15,7 @@ import io.quorate.embedded.zab.LogRecord;
 import io.quorate.embedded.zab.MemberList;
 import io.quorate.embedded.zab.RecordType;
 import io.quorate.embedded.zab.Roster;
+import io.quorate.embedded.zab.ZabConfig;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -86,7 +87,7 @@ final class DurableStoreTest {
         StoreIncarnation(SimulatedDisk disk, SimulatedDisk common) {
             this.common = common;
             this.directory = new EnsembleDirectory(disks(common, disk), 3, () -> new UUID(1, 2), () -> true);
-            DurableRecovery recovery = new DurableRecovery(directory, 1, () -> 100);
+            DurableRecovery recovery = new DurableRecovery(directory, 1, () -> 100, ZabConfig.NEWEST_FORMAT);
             this.store = new DurableStore(recovery, new DiskWatch(1, 1_000, () -> 0), this);
         }
 
@@ -375,7 +376,7 @@ final class DurableStoreTest {
         SimulatedDisk disk = new SimulatedDisk();
         EnsembleDirectory directory = new EnsembleDirectory(disks(common, disk), 1, () -> new UUID(1, 2), () -> true);
         long[] time = new long[1];
-        DurableRecovery recovery = new DurableRecovery(directory, 1, () -> ++time[0]);
+        DurableRecovery recovery = new DurableRecovery(directory, 1, () -> ++time[0], ZabConfig.NEWEST_FORMAT);
         try (MemberStorage storage = recovery.open().storage()) {
             assertThat(storage.mayVote()).isTrue();
             directory.noteMembersChanged();

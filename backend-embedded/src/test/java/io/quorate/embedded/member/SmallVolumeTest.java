@@ -83,7 +83,6 @@ final class SmallVolumeTest {
         assertThat(fill(ensemble)).as("entries that fit again").isGreaterThan(entries / 2);
     }
 
-    /** An earlier release leaves such a directory, too. */
     @ParameterizedTest
     @CsvSource({"38,false", "38,true", "0,false", "0,true"})
     void idleMemberDeletesItsOldFilesWhenSpaceGetsLow(int free, boolean restart) {

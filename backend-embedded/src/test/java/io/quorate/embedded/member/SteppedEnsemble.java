@@ -12,6 +12,7 @@ import io.quorate.embedded.transport.InMemoryNetwork;
 import io.quorate.embedded.transport.Transport;
 import io.quorate.embedded.tree.Request;
 import io.quorate.embedded.tree.Txn;
+import io.quorate.embedded.zab.ZabConfig;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,9 @@ final class SteppedEnsemble {
     static final class Node implements DurableStore.Runner {
         SimulatedDisk disk = new SimulatedDisk();
         long heapBytes = 1L << 30;
+
+        /** The newest format that the member knows. */
+        int format = ZabConfig.NEWEST_FORMAT;
 
         /** How many tasks of the store run in each tick, at most. */
         int roundsPerTick = Integer.MAX_VALUE;
@@ -119,10 +123,10 @@ final class SteppedEnsemble {
 
     void start(int id) {
         DurableStore store = new DurableStore(
-                new DurableRecovery(directory, id, () -> nanos + 1),
+                new DurableRecovery(directory, id, () -> nanos + 1, node(id).format),
                 new DiskWatch(id, Long.MAX_VALUE / 4, () -> nanos),
                 node(id));
-        MemberSettings settings = TestSettings.of(id, ids, 50_000, 16 * UNIT, node(id).heapBytes);
+        MemberSettings settings = TestSettings.of(id, ids, 50_000, 16 * UNIT, node(id).heapBytes, node(id).format);
         Member member = new Member(settings, network.endpoint(id), store, () -> {});
         stores.put(id, store);
         members.put(id, member);

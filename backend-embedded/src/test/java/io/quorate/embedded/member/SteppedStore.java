@@ -133,6 +133,7 @@ public final class SteppedStore implements MemberStore {
             LongSupplier nanoTime,
             long slowNanos,
             LongSupplier incarnation,
+            int newestFormat,
             RecordedImage image,
             @Nullable Interrupted interrupted,
             Surroundings surroundings) {
@@ -140,7 +141,7 @@ public final class SteppedStore implements MemberStore {
         this.image = image;
         this.interrupted = interrupted;
         this.surroundings = surroundings;
-        DurableRecovery recovery = new DurableRecovery(directory, id, incarnation) {
+        DurableRecovery recovery = new DurableRecovery(directory, id, incarnation, newestFormat) {
             @Override
             Found open() throws IOException {
                 Found opened = super.open();

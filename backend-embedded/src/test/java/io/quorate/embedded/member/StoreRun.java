@@ -16,6 +16,7 @@ import io.quorate.embedded.zab.LogRecord;
 import io.quorate.embedded.zab.RecordType;
 import io.quorate.embedded.zab.Roster;
 import io.quorate.embedded.zab.StorageCompletion;
+import io.quorate.embedded.zab.ZabConfig;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -130,7 +131,7 @@ final class StoreRun implements MemberStore.Listener, DurableStore.Runner {
     private final class PlainRecovery extends DurableRecovery {
 
         PlainRecovery(EnsembleDirectory directory) {
-            super(directory, 1, () -> 100);
+            super(directory, 1, () -> 100, ZabConfig.NEWEST_FORMAT);
         }
 
         @Override

@@ -15,8 +15,26 @@ final class TestSettings {
     }
 
     static MemberSettings of(int id, List<Integer> members, int snapshotRecords, long snapshotBytes, long heapBytes) {
+        return of(id, members, snapshotRecords, snapshotBytes, heapBytes, ZabConfig.NEWEST_FORMAT);
+    }
+
+    /** Returns the settings of a release that knows the given format, and raises the ensemble to it. */
+    static MemberSettings of(
+            int id, List<Integer> members, int snapshotRecords, long snapshotBytes, long heapBytes, int format) {
+        ZabConfig zab = ZabConfig.of(id, id, members, format);
         return new MemberSettings(
-                ZabConfig.of(id, id, members, ZabConfig.OLDEST_FORMAT),
+                new ZabConfig(
+                        id,
+                        id,
+                        members,
+                        zab.heartbeatTicks(),
+                        zab.electionTicks(),
+                        zab.syncTicks(),
+                        zab.finalizeTicks(),
+                        zab.stallTicks(),
+                        zab.maxUncommitted(),
+                        format,
+                        format),
                 TreeLimits.DEFAULT,
                 snapshotRecords,
                 snapshotBytes,

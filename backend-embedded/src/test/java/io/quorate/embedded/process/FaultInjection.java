@@ -49,6 +49,7 @@ final class FaultInjection {
         /** Only in an ensemble that begins with an earlier release, see {@link Upgrade}. */
         UPGRADE_ONE(0),
         RETURN_ONE(0),
+        RETURN_AFTER_UPGRADE(0),
         RETURN_TOO_LATE(0),
         /** Loses acknowledged writes, so only the end of a round can have it: see {@link Round}. */
         LOSE_QUORUM(0);
@@ -123,6 +124,7 @@ final class FaultInjection {
             case CHANGE_MEMBERS -> changeMembers();
             case UPGRADE_ONE -> upgradeOne();
             case RETURN_ONE -> returnOne();
+            case RETURN_AFTER_UPGRADE -> returnAfterUpgrade();
             case RETURN_TOO_LATE -> returnTooLate();
             case LOSE_QUORUM -> loseQuorum();
             default -> throw new IllegalArgumentException("no fault " + kind);
@@ -367,6 +369,12 @@ final class FaultInjection {
             count("returned to the earlier release");
             restart(present.get(random.nextInt(present.size())), earlierJars);
         }
+    }
+
+    /** Restarts a member with the earlier release after all were upgraded. Both releases have the same format. */
+    private void returnAfterUpgrade() throws Exception {
+        count("returned to the earlier release after the upgrade");
+        restart(any(), earlierJars);
     }
 
     private void restart(int id, String jars) throws Exception {

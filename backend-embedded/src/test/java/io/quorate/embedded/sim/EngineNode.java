@@ -161,6 +161,7 @@ final class EngineNode implements ObservedMember {
                 clock::nanos,
                 EngineWorld.SLOW_DISK_NANOS,
                 world::nextIncarnation,
+                format(),
                 disk.image(),
                 disk.interrupted(),
                 new Surroundings(incarnation));

@@ -10,7 +10,6 @@ import io.quorate.embedded.tree.Request;
 import io.quorate.embedded.tree.Result;
 import io.quorate.embedded.tree.TreeOp;
 import io.quorate.embedded.tree.Txn;
-import io.quorate.embedded.zab.ZabConfig;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,7 +29,6 @@ class LeadershipTest {
     LeadershipTest() {
         swarm.calm();
         world = new EngineWorld(3, swarm.times, 100_000, swarm, swarm.random, 0, RuntimeFlaw.NONE);
-        world.useFormat(ZabConfig.NEWEST_FORMAT);
         leader = world.nodes()[0];
     }
 

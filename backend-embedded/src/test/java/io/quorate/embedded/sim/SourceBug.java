@@ -320,9 +320,6 @@ enum SourceBug {
             "zab/Learner.java",
             "Math.min(acknowledged, leaderAcknowledged)",
             "leaderAcknowledged"),
-    /** A member of an earlier release gets a message that it does not expect. */
-    LEADER_ACKNOWLEDGES_IN_ANY_FORMAT(
-            Check.FOLLOWER_COMMIT, Source.LEADER, "&& log.roster().format() >= ZabConfig.LEADER_ACKS", ""),
     /** A deletion does not count as a change of the parent's children. */
     DELETION_LEAVES_PZXID(Check.HISTORIES, Source.TREE, "parent.pzxid = index; nodes--;", "nodes--;"),
     /** A sequence number is used twice. */

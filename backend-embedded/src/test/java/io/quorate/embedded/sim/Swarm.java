@@ -32,9 +32,7 @@ final class Swarm implements Pace {
     /** Whether members are upgraded to a release with a newer format in this run, and return to the earlier one. */
     final boolean upgrades;
 
-    /**
-     * The newest format that a member knows in this run. Members of one process keep the oldest, so both are in use.
-     */
+    /** The newest format that a member knows in this run: the present one, or a pretended next one. */
     final int format;
 
     final ObservedEnsemble.Times times;
@@ -77,7 +75,7 @@ final class Swarm implements Pace {
         spares = changing ? 1 + changes.below(3) : 0;
         changeInterval = changing ? changes.between(20_000, 300_000) : 0;
         upgrades = changing && changes.chance(0.5);
-        format = upgrades || seed % 2 != 0 ? ZabConfig.NEWEST_FORMAT : ZabConfig.OLDEST_FORMAT;
+        format = upgrades || seed % 2 != 0 ? ZabConfig.NEWEST_FORMAT + 1 : ZabConfig.OLDEST_FORMAT;
         int size = random.below(20);
         members = size < 13 ? 3 : size < 18 ? 5 : size < 19 ? 7 : 1 + random.below(2);
         times = new ObservedEnsemble.Times(

@@ -41,7 +41,19 @@ final class ThroughputProbe {
         Probe(int id) {
             this.id = id;
             this.peer = new ZabPeer(
-                    new ZabConfig(id, 1, List.of(1, 2, 3), 2, 1_000_000, 1_000_000, 3, 1_000_000, 1 << 20, 1, 1), 0);
+                    new ZabConfig(
+                            id,
+                            1,
+                            List.of(1, 2, 3),
+                            2,
+                            1_000_000,
+                            1_000_000,
+                            3,
+                            1_000_000,
+                            1 << 20,
+                            ZabConfig.OLDEST_FORMAT,
+                            ZabConfig.OLDEST_FORMAT),
+                    0);
         }
 
         void run() {

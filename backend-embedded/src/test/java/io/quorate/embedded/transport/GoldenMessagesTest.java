@@ -2,10 +2,10 @@ package io.quorate.embedded.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.embedded.GoldenFile;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Members of two releases talk to each other, so a message keeps its bytes. A new form needs a new sample. */
@@ -13,11 +13,10 @@ final class GoldenMessagesTest {
 
     @Test
     void messagesHaveTheBytesOfTheFirstRelease() throws IOException {
-        assertThat(Files.readAllLines(Path.of("src/test/resources/transport/messages-0.1.0.txt")))
-                .isNotEmpty()
-                .isSubsetOf(PeerMessages.all().stream()
-                        .map(GoldenMessagesTest::line)
-                        .toList());
+        List<String> present =
+                PeerMessages.all().stream().map(GoldenMessagesTest::line).toList();
+        String golden = GoldenFile.text("transport/messages-0.1.0.txt", String.join("\n", present) + "\n");
+        assertThat(golden.lines()).isNotEmpty().isSubsetOf(present);
     }
 
     static String line(PeerMessage message) {

@@ -115,20 +115,46 @@ class HandshakeTest {
                 .isPositive();
     }
 
-    private static Handshake memberOfRelease(int id, int format) {
-        Handshake.Self self = new Handshake.Self(CLUSTER, id, 100 + id, MEMBERS, () -> BootstrapStatus.NEW, format);
-        return member(self, key(1));
+    /** Returns a member of a pretended release. It counts its formats from the present one, which is 0. */
+    private static Handshake memberOfRelease(int id, int oldest, int newest) {
+        int present = FrameFormat.NEWEST;
+        return member(
+                new Handshake.Self(
+                        CLUSTER, id, 100 + id, MEMBERS, () -> BootstrapStatus.NEW, present + oldest, present + newest),
+                key(1));
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 1", "1, 2", "2, 1", "2, 2"})
+    @CsvSource({"0, 0, 0", "0, 1, 0", "1, 0, 0", "1, 1, 1"})
+    void membersUseTheNewestFormatThatBothKnow(int dialer, int acceptor, int common) throws Exception {
+        Ends ends = meet(memberOfRelease(2, 0, dialer), memberOfRelease(1, 0, acceptor));
+        assertThat(Arrays.asList(ends.dialer(), ends.acceptor()))
+                .allSatisfy(end -> assertThat(end)
+                        .isInstanceOfSatisfying(
+                                Handshake.Established.class,
+                                connection -> assertThat(connection.format()).isEqualTo(FrameFormat.NEWEST + common)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, -1", "-1, 0", "0, 1", "1, 0"})
+    void membersWithoutACommonFormatBothGetTheReason(int dialer, int acceptor) throws Exception {
+        Ends ends = meet(memberOfRelease(2, dialer, dialer), memberOfRelease(1, acceptor, acceptor));
+        Object acceptorsEnd = Objects.requireNonNull(ends.acceptor());
+        assertThat(ends.refusedBy(ends.dialer())).isEqualTo(Refusal.FORMAT);
+        assertThat(ends.refusedBy(acceptorsEnd)).isEqualTo(Refusal.FORMAT);
+        assertThat((Exception) (dialer < acceptor ? ends.dialer() : acceptorsEnd))
+                .hasMessageContaining("this member runs a release that is too old");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0", "0, 1", "1, 0", "1, 1"})
     void membersOfDifferentReleasesUnderstandEachOther(int first, int second) throws Exception {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 Socket near = new Socket(server.getInetAddress(), server.getLocalPort());
                 Socket far = server.accept()) {
-            Future<Long> heard = acceptors.submit(() -> greet(Objects.requireNonNull(memberOfRelease(1, first)
+            Future<Long> heard = acceptors.submit(() -> greet(Objects.requireNonNull(memberOfRelease(1, 0, first)
                     .accept(far.getInputStream(), far.getOutputStream(), member -> true, () -> {}, peer -> null))));
-            long answer = greet(memberOfRelease(2, second)
+            long answer = greet(memberOfRelease(2, 0, second)
                     .dial(near.getInputStream(), near.getOutputStream(), 1, Handshake.Purpose.JOIN, member -> true));
             assertThat(answer).isEqualTo(101);
             assertThat(heard.get(30, TimeUnit.SECONDS)).isEqualTo(102);

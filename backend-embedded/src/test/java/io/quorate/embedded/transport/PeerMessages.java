@@ -75,7 +75,7 @@ final class PeerMessages {
     }
 
     private static LogRecord format() {
-        return new LogRecord(2, 41, 5, RecordType.FORMAT, new byte[] {0, 0, 0, 2});
+        return new LogRecord(2, 41, 5, RecordType.FORMAT, new byte[] {0, 0, 0, 7});
     }
 
     private static List<Message> protocol() {

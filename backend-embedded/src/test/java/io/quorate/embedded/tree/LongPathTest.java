@@ -42,19 +42,6 @@ final class LongPathTest {
         assertThat(state.appliedIndex()).isGreaterThan(CHILDREN + 3);
     }
 
-    @Test
-    void pathIsLongIfAnEarlierReleaseCannotReadIt() {
-        String name = "/" + "n".repeat(255);
-
-        assertThat(create(name.repeat(8), CreateMode.PERSISTENT, 0).hasLongPath())
-                .isFalse();
-        assertThat(create(name.repeat(8) + "/n", CreateMode.PERSISTENT, 0).hasLongPath())
-                .isTrue();
-        assertThat(create(name + "n/n", CreateMode.PERSISTENT, 0).hasLongPath()).isTrue();
-        assertThat(create(name, CreateMode.PERSISTENT_SEQUENTIAL, 0).hasLongPath())
-                .isTrue();
-    }
-
     private void createChildren() {
         run(new Request.OpenSession(new byte[Txn.OpenSession.PASSWORD_BYTES], 1_000, "test"), 0);
         run(create(PARENT, CreateMode.PERSISTENT, 0));

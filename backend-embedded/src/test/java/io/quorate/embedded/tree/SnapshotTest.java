@@ -9,6 +9,7 @@ import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.embedded.zab.MemberList;
 import io.quorate.embedded.zab.Roster;
+import io.quorate.embedded.zab.ZabConfig;
 import io.quorate.spi.Listing;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -76,7 +77,7 @@ class SnapshotTest {
     @Test
     void snapshotContainsWhatTheLogSaidAboutTheEnsemble() {
         StateMachine state = new StateMachine();
-        Roster roster = new Roster(MemberList.of("1 VOTER  \n"), Map.of(2, 77L), 2);
+        Roster roster = new Roster(MemberList.of("1 VOTER  \n"), Map.of(2, 77L), ZabConfig.NEWEST_FORMAT + 1);
         state.setRoster(roster);
         assertThat(load(write(state, 100)).roster()).isEqualTo(roster);
     }
@@ -181,11 +182,13 @@ class SnapshotTest {
     @Test
     void refusalNamesAnotherVersionOrFormat() {
         byte[] whole = whole(populated(2).state);
-        byte[] newer = whole.clone();
-        newer[9] = 3;
-        assertThatThrownBy(() -> load(List.of(newer)))
-                .isInstanceOf(MalformedDataException.class)
-                .hasMessageContaining("version 3");
+        for (int version : List.of(SnapshotWriter.VERSION - 1, SnapshotWriter.VERSION + 1)) {
+            byte[] unknown = whole.clone();
+            unknown[9] = (byte) version;
+            assertThatThrownBy(() -> load(List.of(unknown)))
+                    .isInstanceOf(MalformedDataException.class)
+                    .hasMessageContaining("version " + version);
+        }
         byte[] other = whole.clone();
         other[1] = 'x';
         assertThatThrownBy(() -> load(List.of(other)))

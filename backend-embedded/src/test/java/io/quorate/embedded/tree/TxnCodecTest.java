@@ -3,14 +3,15 @@ package io.quorate.embedded.tree;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.embedded.zab.ZabConfig;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A decoded transaction equals the encoded one. Any other input causes one exception, and no allocation beyond its
@@ -63,17 +64,8 @@ class TxnCodecTest {
             write(new Result.Failed(Result.Reason.NOT_EMPTY, 127)),
             write(new Result.LimitExceeded(LimitKind.TOTAL_BYTES, 3, 1L << 40, (1L << 40) + 1)));
 
-    /** Returns an encoder for each format that this release writes. */
-    private static List<TxnCodec> codecs() {
-        return IntStream.rangeClosed(ZabConfig.OLDEST_FORMAT, ZabConfig.NEWEST_FORMAT)
-                .mapToObj(format -> new TxnCodec().use(format))
-                .toList();
-    }
-
     private static List<byte[]> samples() {
-        return codecs().stream()
-                .flatMap(codec -> SAMPLES.stream().map(codec::encode))
-                .toList();
+        return SAMPLES.stream().map(new TxnCodec()::encode).toList();
     }
 
     private static Txn write(Result result) {
@@ -82,15 +74,13 @@ class TxnCodecTest {
 
     @Test
     void everyTransactionSurvivesARoundTrip() {
-        for (TxnCodec codec : codecs()) {
-            for (Txn txn : SAMPLES) {
-                byte[] bytes = codec.encode(txn);
-                assertThat(TxnCodec.decode(ByteBuffer.wrap(bytes)))
-                        .usingRecursiveComparison()
-                        .isEqualTo(txn);
-                assertThat(codec.encode(TxnCodec.decode(ByteBuffer.wrap(bytes))))
-                        .isEqualTo(bytes);
-            }
+        TxnCodec codec = new TxnCodec();
+        for (Txn txn : SAMPLES) {
+            byte[] bytes = codec.encode(txn);
+            assertThat(TxnCodec.decode(ByteBuffer.wrap(bytes)))
+                    .usingRecursiveComparison()
+                    .isEqualTo(txn);
+            assertThat(codec.encode(TxnCodec.decode(ByteBuffer.wrap(bytes)))).isEqualTo(bytes);
         }
     }
 
@@ -105,9 +95,8 @@ class TxnCodecTest {
                 0,
                 List.of(new NodeChange.Created(path, null, NodeKind.EPHEMERAL, 0, true)),
                 new Result.Created(List.of(path)));
-        assertThat(new TxnCodec().encode(ticket).length
-                        - new TxnCodec().use(ZabConfig.NEWEST_FORMAT).encode(ticket).length)
-                .isGreaterThan(path.length());
+        assertThat(new String(new TxnCodec().encode(ticket), StandardCharsets.ISO_8859_1))
+                .containsOnlyOnce(path);
     }
 
     @Test
@@ -125,14 +114,14 @@ class TxnCodecTest {
         int refused = 0;
         int read = 0;
         for (byte[] bytes : samples()) {
-            TxnCodec codec = new TxnCodec().use(bytes[0] == TxnCodec.VERSION ? 1 : 2);
+            TxnCodec codec = new TxnCodec();
             for (int bit = 0; bit < bytes.length * 8; bit++) {
                 byte[] flipped = bytes.clone();
                 flipped[bit / 8] ^= (byte) (1 << bit % 8);
                 Txn other = decodeOrRefuse(flipped);
                 if (other == null) {
                     refused++;
-                } else if (flipped[0] == bytes[0]) {
+                } else {
                     read++;
                     assertThat(codec.encode(other)).isEqualTo(flipped);
                 }
@@ -149,7 +138,7 @@ class TxnCodecTest {
             byte[] bytes = new byte[random.nextInt(60)];
             random.nextBytes(bytes);
             if (bytes.length > 1) {
-                bytes[0] = (byte) (TxnCodec.VERSION + i % 2);
+                bytes[0] = (byte) TxnCodec.VERSION;
                 bytes[1] = (byte) random.nextInt(6);
             }
             decodeOrRefuse(bytes);
@@ -178,7 +167,6 @@ class TxnCodecTest {
         output.number(1);
         output.number(0);
         output.signed(0);
-        output.octet(0);
         output.number(TreeLimits.HARD_TXN_BYTES);
         byte[] bytes = output.toByteArray();
         assertThatThrownBy(() -> TxnCodec.decode(ByteBuffer.wrap(bytes)))
@@ -186,11 +174,12 @@ class TxnCodecTest {
                 .hasMessageContaining("cut short");
     }
 
-    @Test
-    void refusalNamesTheOtherVersion() {
-        assertThatThrownBy(() -> TxnCodec.decode(ByteBuffer.wrap(new byte[] {4, 0})))
+    @ParameterizedTest
+    @ValueSource(bytes = {TxnCodec.VERSION - 1, TxnCodec.VERSION + 1})
+    void refusalNamesTheOtherVersion(byte version) {
+        assertThatThrownBy(() -> TxnCodec.decode(ByteBuffer.wrap(new byte[] {version, 0})))
                 .isInstanceOf(MalformedDataException.class)
-                .hasMessageContaining("version 4");
+                .hasMessageContaining("version " + version);
     }
 
     @Test

@@ -23,7 +23,7 @@ class AdmissionTest {
     /** Returns a leader with the votes of member 2 and itself, which member 1 joins with an empty disk. */
     private static Bench leaderJoinedByAnEmptyDisk() {
         return Bench.establishedLeader()
-                .receive(1, new Message.FollowerInfo(0, false, 5, 1))
+                .receive(1, new Message.FollowerInfo(0, false, 5, Bench.FORMAT))
                 .receive(1, new Message.AckEpoch(1, false, History.EMPTY))
                 .receive(1, new Message.Ack(1, 1))
                 .clear();
@@ -51,7 +51,8 @@ class AdmissionTest {
 
     @Test
     void leaderRefusesAReplacedDisk() {
-        Bench bench = Bench.leader(blank(1, MEMBER_2_HAS_DISK_8)).receive(2, new Message.FollowerInfo(0, true, 7, 1));
+        Bench bench = Bench.leader(blank(1, MEMBER_2_HAS_DISK_8))
+                .receive(2, new Message.FollowerInfo(0, true, 7, Bench.FORMAT));
         assertThat(bench.effects.sent).contains(new Message.Replaced(8, LogPoint.GENESIS));
         assertThat(bench.effects.has("close 2 its disk was replaced")).isTrue();
         assertThat(bench.effects.has("promise"))
@@ -61,14 +62,16 @@ class AdmissionTest {
 
     @Test
     void leaderAcceptsTheAdmittedDisk() {
-        Bench bench = Bench.leader(blank(1, MEMBER_2_HAS_DISK_8)).receive(2, new Message.FollowerInfo(0, true, 8, 1));
+        Bench bench = Bench.leader(blank(1, MEMBER_2_HAS_DISK_8))
+                .receive(2, new Message.FollowerInfo(0, true, 8, Bench.FORMAT));
         assertThat(bench.effects.sent(Message.Replaced.class)).isEmpty();
         assertThat(bench.effects.has("promise")).isTrue();
     }
 
     @Test
     void replacedDiskMayReturnEmpty() {
-        Bench bench = Bench.leader(blank(1, MEMBER_2_HAS_DISK_8)).receive(2, new Message.FollowerInfo(0, false, 9, 1));
+        Bench bench = Bench.leader(blank(1, MEMBER_2_HAS_DISK_8))
+                .receive(2, new Message.FollowerInfo(0, false, 9, Bench.FORMAT));
         assertThat(bench.effects.sent(Message.Replaced.class)).isEmpty();
     }
 
@@ -76,7 +79,7 @@ class AdmissionTest {
     void leaderRefusesTheOldDiskOnceItHasLoggedTheAdmission() {
         Bench bench = leaderJoinedByAnEmptyDisk().ticks(1).clear();
         bench.step(new Event.ConnectionDown(1, 1)).step(new Event.ConnectionUp(1, 9));
-        bench.step(new Event.Received(1, 9, new Message.FollowerInfo(0, true, 4, 1)));
+        bench.step(new Event.Received(1, 9, new Message.FollowerInfo(0, true, 4, Bench.FORMAT)));
         assertThat(bench.effects.sent(Message.Replaced.class))
                 .singleElement()
                 .satisfies(message -> assertThat(message.disk()).isEqualTo(5))

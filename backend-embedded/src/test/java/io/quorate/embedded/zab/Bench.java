@@ -5,6 +5,9 @@ import java.util.List;
 /** One peer of an ensemble of three. The test plays the other members, the disk and the clock. */
 final class Bench {
 
+    /** The format that all members know. */
+    static final int FORMAT = ZabConfig.OLDEST_FORMAT;
+
     /** The disk of a new member. */
     static final DurableState BLANK = state(EpochPromise.NONE, History.EMPTY, LogPoint.GENESIS);
 
@@ -13,7 +16,7 @@ final class Bench {
 
     Bench(int self, DurableState disk) {
         peer = new ZabPeer(
-                new ZabConfig(self, 7, List.of(1, 2, 3), 2, 6, 20, 2, 40, 100, 1, 1),
+                new ZabConfig(self, 7, List.of(1, 2, 3), 2, 6, 20, 2, 40, 100, FORMAT, FORMAT),
                 disk.snapshot().index());
         peer.start(effects);
         step(new StorageCompletion.Settled(effects.generation, disk));
@@ -122,7 +125,7 @@ final class Bench {
     /** Returns the established leader of epoch 1, followed by member 2. Member 1 is connected but does not follow. */
     static Bench establishedLeader() {
         return leader(Bench.BLANK)
-                .receive(2, new Message.FollowerInfo(0, true, 0, 1))
+                .receive(2, new Message.FollowerInfo(0, true, 0, FORMAT))
                 .promiseDurable(1, 3, 7)
                 .receive(2, new Message.AckEpoch(1, true, History.EMPTY))
                 .durableThrough(1)

@@ -3,7 +3,6 @@ package io.quorate.embedded.zab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** A follower commits as soon as it knows that the leader's disk and its own have a record. */
@@ -13,11 +12,10 @@ class FollowerCommitTest {
     private static final LogRecord SECOND = Bench.record(1, 2, FIRST.hash(), RecordType.TXN);
 
     /** Returns a leader with two followers that has proposed record 2. Member 1 may have lost its disk. */
-    private static Bench leader(int format, boolean firstVotes) {
-        Roster roster = new Roster(MemberList.UNCHANGED, Map.of(), format);
-        Bench bench = Bench.leader(new DurableState(EpochPromise.NONE, History.EMPTY, LogPoint.GENESIS, 0, roster))
-                .receive(2, new Message.FollowerInfo(0, true, 0, format))
-                .receive(1, new Message.FollowerInfo(0, firstVotes, 0, format))
+    private static Bench leader(boolean firstVotes) {
+        Bench bench = Bench.leader(Bench.BLANK)
+                .receive(2, new Message.FollowerInfo(0, true, 0, Bench.FORMAT))
+                .receive(1, new Message.FollowerInfo(0, firstVotes, 0, Bench.FORMAT))
                 .promiseDurable(1, 3, 7)
                 .receive(2, new Message.AckEpoch(1, true, History.EMPTY))
                 .receive(1, new Message.AckEpoch(1, firstVotes, History.EMPTY))
@@ -27,7 +25,7 @@ class FollowerCommitTest {
     }
 
     private static Bench leader() {
-        return leader(ZabConfig.LEADER_ACKS, true);
+        return leader(true);
     }
 
     private static Bench follower() {
@@ -46,14 +44,8 @@ class FollowerCommitTest {
 
     @Test
     void leaderSendsNoAckToAMemberWithoutAVote() {
-        Bench bench = leader(ZabConfig.LEADER_ACKS, false).durableThrough(2);
+        Bench bench = leader(false).durableThrough(2);
         assertThat(bench.effects.lines).containsExactly(send(2, new Message.Ack(1, 2)));
-    }
-
-    @Test
-    void leaderSendsNoAckInAnOlderFormat() {
-        Bench bench = leader(ZabConfig.LEADER_ACKS - 1, true).durableThrough(2);
-        assertThat(bench.effects.lines).isEmpty();
     }
 
     @Test

@@ -30,7 +30,7 @@ class MemberListTest {
     void newMemberVotesWhenItKeepsUp() {
         Bench bench = Bench.establishedLeader().step(change(MemberChange.Kind.ADD, 4));
         assertThat(logged(bench).has(4, Part.JOINING)).isTrue();
-        commit(bench, 2).connect(4).receive(4, new Message.FollowerInfo(0, true, 0, 1));
+        commit(bench, 2).connect(4).receive(4, new Message.FollowerInfo(0, true, 0, Bench.FORMAT));
         bench.receive(4, new Message.AckEpoch(1, true, History.EMPTY)).ticks(2);
         assertThat(bench.effects.appended).as("it has acknowledged nothing").hasSize(2);
         bench.receive(4, new Message.Ack(1, 2)).ticks(2);
@@ -65,7 +65,7 @@ class MemberListTest {
     /** If only the removed member got the record before a crash of the leader, none of the others could lead. */
     @Test
     void removedMemberDoesNotGetTheListWithoutIt() {
-        Bench bench = Bench.establishedLeader().receive(1, new Message.FollowerInfo(0, true, 0, 1));
+        Bench bench = Bench.establishedLeader().receive(1, new Message.FollowerInfo(0, true, 0, Bench.FORMAT));
         bench.receive(1, new Message.AckEpoch(1, true, History.EMPTY)).receive(1, new Message.Ack(1, 1));
         bench.clear().step(change(MemberChange.Kind.REMOVE, 1));
         assertThat(bench.effects.has("close 1 is not a member any more")).isTrue();
@@ -75,7 +75,8 @@ class MemberListTest {
 
     @Test
     void strangerLearnsThatItIsNoMember() {
-        Bench bench = Bench.establishedLeader().connect(4).receive(4, new Message.FollowerInfo(0, true, 0, 1));
+        Bench bench =
+                Bench.establishedLeader().connect(4).receive(4, new Message.FollowerInfo(0, true, 0, Bench.FORMAT));
         assertThat(bench.effects.has("send 4 Excluded")).isTrue();
         assertThat(bench.effects.has("close 4 is not on the ensemble's list")).isTrue();
     }
@@ -86,9 +87,9 @@ class MemberListTest {
      */
     @Test
     void earlierReleaseLearnsWhyItMayNotFollow() {
-        Roster raised = new Roster(MemberList.UNCHANGED, Map.of(), 2);
+        Roster raised = new Roster(MemberList.UNCHANGED, Map.of(), Bench.FORMAT + 1);
         DurableState state = new DurableState(EpochPromise.NONE, History.EMPTY, LogPoint.GENESIS, 0, raised);
-        Bench bench = Bench.leader(state).receive(2, new Message.FollowerInfo(0, true, 0, 1));
+        Bench bench = Bench.leader(state).receive(2, new Message.FollowerInfo(0, true, 0, Bench.FORMAT));
         assertThat(bench.effects.sent)
                 .anySatisfy(message -> assertThat(message.toString()).contains("start the newer release again"));
         assertThat(bench.effects.has("close 2 runs an earlier release")).isTrue();

@@ -26,7 +26,7 @@ class QuorumTest {
         List<Integer> ids = IntStream.rangeClosed(1, values.length).boxed().toList();
         Learners learners = new Learners(new ZabPeer(ZabConfig.of(1, 1, ids, ZabConfig.OLDEST_FORMAT), 0));
         for (int member = 1; member < values.length; member++) {
-            Learner learner = learners.add(member, new Message.FollowerInfo(0, true, 0, 1));
+            Learner learner = learners.add(member, new Message.FollowerInfo(0, true, 0, Bench.FORMAT));
             learner.stage = Learner.Stage.ACTIVE;
             learner.acknowledged = values[member];
         }

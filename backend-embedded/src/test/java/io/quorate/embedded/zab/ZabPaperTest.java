@@ -16,7 +16,7 @@ class ZabPaperTest {
     /** l.1.1: the new epoch is later than any that the quorum accepted, and is durable before the leader offers it. */
     @Test
     void newEpochIsDurableBeforeItIsOffered() {
-        Bench bench = Bench.leader(Bench.BLANK).receive(2, new Message.FollowerInfo(4, true, 0, 1));
+        Bench bench = Bench.leader(Bench.BLANK).receive(2, new Message.FollowerInfo(4, true, 0, Bench.FORMAT));
         assertThat(bench.effects.has("promise 5")).isTrue();
         assertThat(bench.effects.sent(Message.LeaderInfo.class)).isEmpty();
         bench.promiseDurable(5, 3, 7);
@@ -56,7 +56,7 @@ class ZabPaperTest {
     void leaderAbdicatesToAMoreRecentFollower() {
         DurableState disk = Bench.disk(1, 3, 6, 1, 2);
         Bench bench = Bench.leader(disk)
-                .receive(2, new Message.FollowerInfo(1, true, 0, 1))
+                .receive(2, new Message.FollowerInfo(1, true, 0, Bench.FORMAT))
                 .promiseDurable(2, 3, 7);
         bench.receive(2, new Message.AckEpoch(2, true, Bench.disk(1, 3, 6, 1, 3).history()));
         assertThat(bench.peer.role()).isEqualTo(RoleName.LOOKING);
@@ -64,8 +64,8 @@ class ZabPaperTest {
 
     private static Bench leaderOfTwoWithAMoreRecentOne() {
         Bench bench = Bench.leader(Bench.disk(1, 3, 6, 1, 2))
-                .receive(2, new Message.FollowerInfo(1, true, 0, 1))
-                .receive(1, new Message.FollowerInfo(1, true, 0, 1))
+                .receive(2, new Message.FollowerInfo(1, true, 0, Bench.FORMAT))
+                .receive(1, new Message.FollowerInfo(1, true, 0, Bench.FORMAT))
                 .promiseDurable(2, 3, 7)
                 .receive(
                         2,
@@ -99,7 +99,7 @@ class ZabPaperTest {
     @Test
     void newLeaderIsLoggedAfterAQuorumAcknowledgedTheEpoch() {
         Bench bench = Bench.leader(Bench.BLANK)
-                .receive(2, new Message.FollowerInfo(0, true, 0, 1))
+                .receive(2, new Message.FollowerInfo(0, true, 0, Bench.FORMAT))
                 .promiseDurable(1, 3, 7);
         assertThat(bench.effects.has("append")).isFalse();
         bench.receive(2, new Message.AckEpoch(1, true, History.EMPTY));
@@ -111,7 +111,7 @@ class ZabPaperTest {
     @Test
     void uncountedAcknowledgementDoesNotCompleteAQuorum() {
         Bench bench = Bench.leader(Bench.BLANK)
-                .receive(2, new Message.FollowerInfo(0, true, 0, 1))
+                .receive(2, new Message.FollowerInfo(0, true, 0, Bench.FORMAT))
                 .promiseDurable(1, 3, 7)
                 .receive(2, new Message.AckEpoch(1, false, History.EMPTY));
         assertThat(bench.peer.phase()).isEqualTo(Phase.DISCOVERY);
@@ -136,7 +136,7 @@ class ZabPaperTest {
     @Test
     void leaderCountsItselfAfterItsOwnFsync() {
         Bench bench = Bench.leader(Bench.BLANK)
-                .receive(2, new Message.FollowerInfo(0, true, 0, 1))
+                .receive(2, new Message.FollowerInfo(0, true, 0, Bench.FORMAT))
                 .promiseDurable(1, 3, 7)
                 .receive(2, new Message.AckEpoch(1, true, History.EMPTY))
                 .receive(2, new Message.Ack(1, 1));
@@ -192,8 +192,9 @@ class ZabPaperTest {
     /** l.3.2: acknowledgements are cumulative, and a commit covers all earlier records. */
     @Test
     void commitCoversAllRecordsOnAQuorum() {
-        Bench bench = Bench.establishedLeader().propose(3).durableThrough(4).clear();
-        bench.receive(2, new Message.Ack(1, 3));
+        Bench bench = Bench.establishedLeader().propose(3).clear();
+        // The leader's disk is the slower one. Otherwise the follower would commit by itself, and get no COMMIT.
+        bench.receive(2, new Message.Ack(1, 3)).durableThrough(4);
         assertThat(bench.effects.sent(Message.Commit.class)).containsExactly(new Message.Commit(1, 3));
         assertThat(bench.effects.has("apply 2..3")).isTrue();
     }
@@ -202,7 +203,7 @@ class ZabPaperTest {
     @Test
     void learnerReceivesProposalsRightAfterItsStream() {
         Bench bench = Bench.establishedLeader()
-                .receive(1, new Message.FollowerInfo(0, true, 0, 1))
+                .receive(1, new Message.FollowerInfo(0, true, 0, Bench.FORMAT))
                 .receive(1, new Message.AckEpoch(1, true, History.EMPTY));
         assertThat(bench.effects.lines).contains("history 1 1..1");
         bench.clear().propose(1).durableThrough(2).receive(2, new Message.Ack(1, 2));
@@ -301,7 +302,7 @@ class ZabPaperTest {
     void messageOfAnOldConnectionIsDropped() {
         Bench bench =
                 Bench.establishedLeader().step(new Event.ConnectionUp(2, 20)).clear();
-        bench.receive(2, new Message.FollowerInfo(9, true, 0, 1));
+        bench.receive(2, new Message.FollowerInfo(9, true, 0, Bench.FORMAT));
         assertThat(bench.effects.lines).isEmpty();
         assertThat(bench.peer.role()).isEqualTo(RoleName.LEADING);
     }

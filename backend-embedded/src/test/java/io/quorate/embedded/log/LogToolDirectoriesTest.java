@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.quorate.embedded.EmbeddedEnsemble;
+import io.quorate.embedded.log.LogTool.Outcome;
+import io.quorate.embedded.log.LogTool.Verb;
 import io.quorate.support.Gate;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -25,15 +25,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the command on directories that do not belong to one member. */
+/** Runs the tool on directories that do not belong to one member. */
 class LogToolDirectoriesTest {
-    private static final List<String> VERBS = List.of("check", "dump", "salvage");
 
     @TempDir
     private Path parent;
 
     private Path ensemble = Path.of("");
-    private final ByteArrayOutputStream output = new ByteArrayOutputStream();
+    private final List<String> output = new ArrayList<>();
 
     @BeforeEach
     void createStoppedEnsemble() {
@@ -41,14 +40,13 @@ class LogToolDirectoriesTest {
         EmbeddedEnsemble.durable(ensemble, 3).start().close();
     }
 
-    private int run(String verb, Path directory) {
-        output.reset();
-        PrintStream out = new PrintStream(output, true, StandardCharsets.UTF_8);
-        return new LogTool(out, out, () -> 500).run(verb, directory.toString());
+    private Outcome run(Verb verb, Path path) {
+        output.clear();
+        return new LogTool(output::add, output::add, () -> 500).run(verb, path);
     }
 
     private String output() {
-        return output.toString(StandardCharsets.UTF_8);
+        return String.join("\n", output);
     }
 
     private Map<String, String> tree() throws IOException {
@@ -63,8 +61,8 @@ class LogToolDirectoriesTest {
 
     private void assertRefusedUnchanged(Path directory, String reason) throws IOException {
         Map<String, String> before = tree();
-        for (String verb : VERBS) {
-            assertThat(run(verb, directory)).as("%s: %s", verb, output()).isEqualTo(LogTool.UNAVAILABLE);
+        for (Verb verb : Verb.values()) {
+            assertThat(run(verb, directory)).as("%s: %s", verb, output()).isEqualTo(Outcome.UNAVAILABLE);
             assertThat(output()).contains(directory.toString(), reason).doesNotContain("OK", "chmod");
         }
         assertThat(tree()).isEqualTo(before);
@@ -82,8 +80,8 @@ class LogToolDirectoriesTest {
     @Test
     void directoryOfAWholeEnsembleIsOk() throws IOException {
         Map<String, String> before = tree();
-        for (String verb : List.of("check", "dump")) {
-            assertThat(run(verb, ensemble)).as(output()).isEqualTo(LogTool.OK);
+        for (Verb verb : List.of(Verb.CHECK, Verb.DUMP)) {
+            assertThat(run(verb, ensemble)).as(output()).isEqualTo(Outcome.OK);
             assertThat(output()).contains("member 1,", "member 2,", "member 3,");
         }
         assertThat(tree()).isEqualTo(before);
@@ -93,8 +91,8 @@ class LogToolDirectoriesTest {
     @ValueSource(ints = {1, 2, 3})
     void damageOfAnyMemberBelowIsReported(int member) throws IOException {
         flipMeta(member);
-        for (String verb : List.of("check", "dump")) {
-            assertThat(run(verb, ensemble)).as(output()).isEqualTo(LogTool.DAMAGED);
+        for (Verb verb : List.of(Verb.CHECK, Verb.DUMP)) {
+            assertThat(run(verb, ensemble)).as(output()).isEqualTo(Outcome.DAMAGED);
             assertThat(output()).contains("DAMAGED", "member-" + member);
         }
     }
@@ -110,14 +108,14 @@ class LogToolDirectoriesTest {
                 }
             }
         }
-        assertThat(run("check", ensemble)).isEqualTo(LogTool.DAMAGED);
+        assertThat(run(Verb.CHECK, ensemble)).isEqualTo(Outcome.DAMAGED);
         assertThat(output()).contains("member-2", "lost");
     }
 
     @Test
     void missingEnsembleFileIsReported() throws IOException {
         Files.delete(ensemble.resolve("ensemble"));
-        assertThat(run("check", ensemble)).isEqualTo(LogTool.DAMAGED);
+        assertThat(run(Verb.CHECK, ensemble)).isEqualTo(Outcome.DAMAGED);
         assertThat(output()).contains("the file ensemble is missing");
     }
 
@@ -125,7 +123,7 @@ class LogToolDirectoriesTest {
     void ensembleInUseIsNotReportedAsWhole() {
         try (EmbeddedEnsemble running = EmbeddedEnsemble.durable(ensemble, 3).start()) {
             assertThat(running.leader()).isPresent();
-            assertThat(run("check", ensemble)).isEqualTo(LogTool.UNAVAILABLE);
+            assertThat(run(Verb.CHECK, ensemble)).isEqualTo(Outcome.UNAVAILABLE);
             assertThat(output()).contains("in use");
         }
     }
@@ -135,7 +133,7 @@ class LogToolDirectoriesTest {
     void salvageOfAnEnsembleAsksForTheMember() throws IOException {
         flipMeta(2);
         Map<String, String> before = tree();
-        assertThat(run("salvage", ensemble)).isEqualTo(LogTool.USAGE);
+        assertThat(run(Verb.SALVAGE, ensemble)).isEqualTo(Outcome.UNAVAILABLE);
         assertThat(output()).contains("salvage " + ensemble.resolve("member-1"));
         assertThat(tree()).isEqualTo(before);
     }
@@ -181,7 +179,7 @@ class LogToolDirectoriesTest {
         Files.setPosixFilePermissions(closed, PosixFilePermissions.fromString("---------"));
         // The superuser reads everything.
         assumeThat(Files.isReadable(closed)).isFalse();
-        assertThat(run("check", closed)).isEqualTo(LogTool.UNAVAILABLE);
+        assertThat(run(Verb.CHECK, closed)).isEqualTo(Outcome.UNAVAILABLE);
         assertThat(output()).contains("may not read " + closed);
     }
 }

@@ -2,14 +2,15 @@ package io.quorate.embedded.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.ByteArrayOutputStream;
+import io.quorate.embedded.log.LogTool.Outcome;
+import io.quorate.embedded.log.LogTool.Verb;
 import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -22,7 +23,7 @@ class LogToolTest {
     private Path parent;
 
     private Path directory = Path.of("");
-    private final ByteArrayOutputStream output = new ByteArrayOutputStream();
+    private final List<String> output = new ArrayList<>();
 
     @BeforeEach
     void aStoppedSingleMember() throws IOException {
@@ -34,14 +35,13 @@ class LogToolTest {
         return StoppedMember.open(directory);
     }
 
-    private int run(String... args) {
-        output.reset();
-        PrintStream out = new PrintStream(output, true, StandardCharsets.UTF_8);
-        return new LogTool(out, out, () -> 500).run(args);
+    private Outcome run(Verb verb, Path path) {
+        output.clear();
+        return new LogTool(output::add, output::add, () -> 500).run(verb, path);
     }
 
     private String output() {
-        return output.toString(StandardCharsets.UTF_8);
+        return String.join("\n", output);
     }
 
     private void damage(String name, int offset) throws IOException {
@@ -62,20 +62,11 @@ class LogToolTest {
     }
 
     @Test
-    void usageNamesTheVerbsAndExitStates() {
-        for (String[] wrong : new String[][] {{}, {"check"}, {"repair", "x"}, {"check", "x", "y"}}) {
-            assertThat(run(wrong)).isEqualTo(LogTool.USAGE);
-            assertThat(output()).contains("quorate-log salvage DIR").contains("exit status");
-        }
-        assertThat(run("check", parent.resolve("absent").toString())).isEqualTo(LogTool.UNAVAILABLE);
-    }
-
-    @Test
     void checkAndDumpOfAnIntactDirectoryChangeNothing() throws IOException {
         Map<Path, FileTime> before = times();
-        assertThat(run("check", directory.toString())).isEqualTo(LogTool.OK);
+        assertThat(run(Verb.CHECK, directory)).isEqualTo(Outcome.OK);
         assertThat(output()).contains("records 1 to 60", "snapshot at (1,20)", "OK");
-        assertThat(run("dump", directory.toString())).isEqualTo(LogTool.OK);
+        assertThat(run(Verb.DUMP, directory)).isEqualTo(Outcome.OK);
         assertThat(output()).contains("(1,1) TXN 200 bytes", "(1,60) TXN 200 bytes");
         assertThat(times()).isEqualTo(before);
     }
@@ -83,15 +74,15 @@ class LogToolTest {
     @Test
     void damageIsLocatedAndTheRecordsBeforeItAreSalvaged() throws IOException {
         damage(Names.segment(1), 700 + LogRecordCodec.sizeOf(200));
-        assertThat(run("check", directory.toString())).isEqualTo(LogTool.DAMAGED);
+        assertThat(run(Verb.CHECK, directory)).isEqualTo(Outcome.DAMAGED);
         assertThat(output()).contains("DAMAGED", Names.segment(1), "at byte 768, record 2");
         Map<Path, FileTime> before = times();
-        assertThat(run("dump", directory.toString())).isEqualTo(LogTool.DAMAGED);
+        assertThat(run(Verb.DUMP, directory)).isEqualTo(Outcome.DAMAGED);
         assertThat(times()).isEqualTo(before);
 
-        assertThat(run("salvage", directory.toString())).isEqualTo(LogTool.OK);
+        assertThat(run(Verb.SALVAGE, directory)).isEqualTo(Outcome.OK);
         assertThat(output()).contains("kept the snapshot at record 20", "incarnation 500");
-        assertThat(run("check", directory.toString())).isEqualTo(LogTool.OK);
+        assertThat(run(Verb.CHECK, directory)).isEqualTo(Outcome.OK);
         MemberStorage salvaged = open();
         assertThat(salvaged.mayVote()).as("as a single member").isTrue();
         assertThat(salvaged.meta().votingStatus()).isEqualTo(VotingStatus.SALVAGED);
@@ -114,7 +105,7 @@ class LogToolTest {
                     .orElseThrow();
         }
         damage(holder, Sectors.SIZE + 60);
-        assertThat(run("salvage", directory.toString())).isEqualTo(LogTool.OK);
+        assertThat(run(Verb.SALVAGE, directory)).isEqualTo(Outcome.OK);
         assertThat(output()).contains("kept the snapshot at record 20 and 40 records after it, up to record 60");
         MemberStorage salvaged = open();
         assertThat(salvaged.log().durable().index()).isEqualTo(60);
@@ -135,7 +126,7 @@ class LogToolTest {
                     .orElseThrow();
         }
         damage(last, 700);
-        assertThat(run("salvage", directory.toString())).isEqualTo(LogTool.OK);
+        assertThat(run(Verb.SALVAGE, directory)).isEqualTo(Outcome.OK);
         MemberStorage salvaged = open();
         assertThat(salvaged.log().durable().index()).isEqualTo(Names.indexIn(last) - 1);
         assertThat(salvaged.meta().acceptedEpoch()).isEqualTo(1);
@@ -145,8 +136,8 @@ class LogToolTest {
     @Test
     void aDirectoryInUseIsRefused() throws IOException {
         MemberStorage running = open();
-        assertThat(run("check", directory.toString())).isEqualTo(LogTool.UNAVAILABLE);
-        assertThat(run("salvage", directory.toString())).isEqualTo(LogTool.UNAVAILABLE);
+        assertThat(run(Verb.CHECK, directory)).isEqualTo(Outcome.UNAVAILABLE);
+        assertThat(run(Verb.SALVAGE, directory)).isEqualTo(Outcome.UNAVAILABLE);
         assertThat(output()).contains("is in use by this process");
         running.close();
     }

@@ -3,6 +3,7 @@ package io.quorate.embedded.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.embedded.zab.ZabConfig;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -14,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A member refuses files of a newer release, with or without other members. They are neither damaged nor torn. */
-final class NewerFormatTest {
+/** A member refuses files of another format, with or without other members. They are neither damaged nor torn. */
+final class UnknownFormatTest {
 
     private static final int VERSION_AT = 8;
 
@@ -30,20 +31,20 @@ final class NewerFormatTest {
         disk = disk.afterProcessDeath();
     }
 
-    private void assertRefused(String what) {
+    private void assertRefused(String what, String advice) {
         List<Integer> before = hashes();
         for (boolean single : new boolean[] {false, true}) {
             assertThatThrownBy(() -> MemberStorage.open(disk, Given.config(Given.SMALL, single)))
-                    .isInstanceOf(NewerFormatException.class)
+                    .isInstanceOf(UnknownFormatException.class)
                     .hasMessageContaining(what)
-                    .hasMessageContaining("start the newer release again");
+                    .hasMessageContaining(advice);
             assertThat(hashes()).isEqualTo(before);
             assertThat(disk.openFiles()).isZero();
             assertThat(disk.isLocked()).isFalse();
         }
         assertThatThrownBy(() -> new Salvage(disk, Given.SMALL).run(() -> 500))
                 .as("salvage must not remove it")
-                .isInstanceOf(NewerFormatException.class);
+                .isInstanceOf(UnknownFormatException.class);
         assertThat(hashes()).isEqualTo(before);
     }
 
@@ -63,16 +64,29 @@ final class NewerFormatTest {
     @ParameterizedTest
     @ValueSource(strings = {"meta-a", "meta-b", "log", "snapshot"})
     void fileOfANewerFormatIsRefusedAndNotChanged(String kind) {
+        int next = ZabConfig.NEWEST_FORMAT + 1;
+        assertRefused("format " + next + " of " + setVersion(kind, next), "start the newer release again");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"meta-a", "meta-b", "log", "snapshot"})
+    void fileOfAnOlderFormatIsRefusedAndNotChanged(String kind) {
+        for (int format = 1; format < ZabConfig.OLDEST_FORMAT; format++) {
+            assertRefused("format " + format + " of " + setVersion(kind, format), "take a backup with that build");
+        }
+    }
+
+    /** Changes the version of a file, and returns its name. */
+    private String setVersion(String kind, int version) {
         String name = disk.list().stream()
                 .filter(each -> kind.equals("log")
                         ? Names.isSegment(each)
                         : kind.equals("snapshot") ? Names.isSnapshot(each) : each.equals(kind))
                 .findFirst()
                 .orElseThrow();
-        ByteBuffer content = ByteBuffer.wrap(disk.content(name)).putInt(VERSION_AT, 99);
+        ByteBuffer content = ByteBuffer.wrap(disk.content(name)).putInt(VERSION_AT, version);
         disk.put(name, Sectors.seal(content).array());
-
-        assertRefused("format 99 of " + name);
+        return name;
     }
 
     @Test
@@ -91,6 +105,6 @@ final class NewerFormatTest {
         content.putInt(last + 12, crcOf(salt, content, last, 12));
         disk.put(name, content.array());
 
-        assertRefused("record 3 of type 99 to " + name);
+        assertRefused("record 3 of type 99 to " + name, "start the newer release again");
     }
 }

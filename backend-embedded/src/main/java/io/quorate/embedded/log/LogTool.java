@@ -6,7 +6,6 @@ import io.quorate.embedded.zab.ZabConfig;
 import io.quorate.internal.Printable;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -15,66 +14,57 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * The command {@code quorate-log}: examines the data directory of a stopped member, and salvages a damaged one.
- *
- * <p>{@code check} and {@code dump} change no byte.
+ * Examines the data directory of a stopped member, and salvages a damaged one. The command {@code quorate log} uses
+ * only this class of the storage.
  */
 public final class LogTool {
-    /** The files are intact or were salvaged. */
-    static final int OK = 0;
-    /** The files are damaged. */
-    static final int DAMAGED = 1;
-    /** The command line is invalid. */
-    static final int USAGE = 2;
-    /** The directory cannot be opened (absent, in use, unsafe, or unreadable) or contains no data of Quorate. */
-    static final int UNAVAILABLE = 3;
 
-    private static final String USAGE_TEXT = """
-            usage: quorate-log check DIR     prove that DIR contains all acknowledged records, or name the damage
-                   quorate-log dump DIR      print the epochs, snapshots and records in DIR, up to the first damage
-                   quorate-log salvage DIR   save the provable part of a damaged DIR under a new incarnation;
-                                             the old files stay in DIR under names that begin with aside-
-            run it with: java -jar quorate-tools-VERSION.jar VERB DIR
-            DIR is the directory of one member, such as /var/lib/app/member-1. check and dump also accept its parent
-            directory, which a configuration names, and examine all members in it.
-            Stop the members first. check and dump change nothing.
-            exit status: 0 intact or salvaged, 1 damaged, 2 wrong usage, 3 DIR cannot be opened or contains no data
-            """;
+    /** An action on a directory. Only {@link #SALVAGE} changes files. */
+    public enum Verb {
+        /** Proves that the files contain all acknowledged records, or names the damage. */
+        CHECK,
+        /** Prints the epochs, snapshots and records, up to the first damage. */
+        DUMP,
+        /** Saves the provable part of the files under a new incarnation. */
+        SALVAGE
+    }
+
+    /** The result of an action. */
+    public enum Outcome {
+        /** The files are intact or were salvaged. */
+        OK,
+        /** The files are damaged. */
+        DAMAGED,
+        /** The directory cannot be opened (absent, in use, unsafe, or unreadable), or is not that of a member. */
+        UNAVAILABLE
+    }
 
     private static final int LONGEST_BODY = 16 << 20;
     private static final LogLimits LIMITS = new LogLimits(64 << 20, 1 << 20, LONGEST_BODY, 3, 0);
 
-    private final PrintStream out;
-    private final PrintStream err;
+    private final Consumer<String> out;
+    private final Consumer<String> err;
     private final LongSupplier newIncarnation;
 
-    LogTool(PrintStream out, PrintStream err, LongSupplier newIncarnation) {
+    /**
+     * Creates the tool.
+     *
+     * @param out receives each line of the result
+     * @param err receives the reason why a directory cannot be used
+     * @param newIncarnation returns the number for salvaged files, such as the time in milliseconds
+     */
+    public LogTool(Consumer<String> out, Consumer<String> err, LongSupplier newIncarnation) {
         this.out = out;
         this.err = err;
         this.newIncarnation = newIncarnation;
     }
 
-    /**
-     * Runs the command, and ends the process with its exit status.
-     *
-     * @param args a verb and a directory
-     */
-    public static void main(String[] args) {
-        System.exit(new LogTool(System.out, System.err, System::currentTimeMillis).run(args));
-    }
-
-    int run(String... args) {
-        if (args.length != 2 || !List.of("check", "dump", "salvage").contains(args[0])) {
-            err.print(USAGE_TEXT);
-            return USAGE;
-        }
-        return attempt(args[0], Path.of(args[1]));
-    }
-
-    private int attempt(String verb, Path directory) {
+    /** Runs an action on the directory of a member. All but {@link Verb#SALVAGE} also accept that of an ensemble. */
+    public Outcome run(Verb verb, Path directory) {
         try {
             return run(verb, directory, FileChannelDisk.list(directory));
         } catch (CorruptStorageException e) {
@@ -82,7 +72,7 @@ public final class LogTool {
             say("A member of a cluster sets these files aside at its next start, and copies everything from its leader."
                     + " For a single member: restore " + directory
                     + " from a backup, or save the readable part with salvage.");
-            return DAMAGED;
+            return Outcome.DAMAGED;
         } catch (NoSuchFileException e) {
             printError(e.getFile() + " does not exist");
         } catch (NotDirectoryException e) {
@@ -92,38 +82,38 @@ public final class LogTool {
         } catch (StorageException | IOException e) {
             printError(String.valueOf(e.getMessage()));
         }
-        return UNAVAILABLE;
+        return Outcome.UNAVAILABLE;
     }
 
-    private int run(String verb, Path directory, List<String> names) throws IOException {
+    private Outcome run(Verb verb, Path directory, List<String> names) throws IOException {
         return switch (DirectoryContent.of(names)) {
             case MEMBER -> run(verb, directory, FileChannelDisk.open(directory));
-            case ENSEMBLE -> verb.equals("salvage") ? askForMember(directory) : lookBelow(verb, directory, names);
+            case ENSEMBLE -> verb == Verb.SALVAGE ? askForMember(directory) : lookBelow(verb, directory, names);
             case NOTHING -> {
                 printError(directory + " is empty: no member has used it yet, or its disk is not mounted");
-                yield UNAVAILABLE;
+                yield Outcome.UNAVAILABLE;
             }
             case FOREIGN -> {
                 printError(directory + " contains no data of Quorate; name the directory of a member, or its parent");
-                yield UNAVAILABLE;
+                yield Outcome.UNAVAILABLE;
             }
         };
     }
 
     /** Salvaging loses records, so the operator must choose the member. */
-    private int askForMember(Path directory) {
+    private Outcome askForMember(Path directory) {
         printError(directory + " is the directory of an ensemble; name the member to salvage, as in: salvage "
                 + directory.resolve(DirectoryContent.MEMBER_PREFIX + 1));
-        return USAGE;
+        return Outcome.UNAVAILABLE;
     }
 
     /** Examines all members of an ensemble. Damage to one of them outweighs all other results. */
-    private int lookBelow(String verb, Path directory, List<String> names) throws IOException {
-        List<Integer> results = new ArrayList<>(List.of(OK));
+    private Outcome lookBelow(Verb verb, Path directory, List<String> names) throws IOException {
+        List<Outcome> results = new ArrayList<>(List.of(Outcome.OK));
         if (!names.contains(DirectoryContent.ENSEMBLE_FILE)) {
             say("DAMAGED: the file " + DirectoryContent.ENSEMBLE_FILE + " is missing in " + directory
                     + ", and no member starts without it; restore it from a backup");
-            results.add(DAMAGED);
+            results.add(Outcome.DAMAGED);
         }
         for (int id = 1; id <= ZabConfig.MAX_MEMBERS; id++) {
             String name = DirectoryContent.MEMBER_PREFIX + id;
@@ -134,29 +124,29 @@ public final class LogTool {
             }
         }
         if (results.size() == 1) {
-            out.println("OK: no member has used this directory yet");
+            say("OK: no member has used this directory yet");
         }
-        return results.contains(DAMAGED) ? DAMAGED : Collections.max(results);
+        return results.contains(Outcome.DAMAGED) ? Outcome.DAMAGED : Collections.max(results);
     }
 
-    private int lookAtMember(String verb, Path directory, boolean started) throws IOException {
+    private Outcome lookAtMember(Verb verb, Path directory, boolean started) throws IOException {
         boolean holdsData = Files.exists(directory)
                 && (!Files.isDirectory(directory)
                         || DirectoryContent.of(FileChannelDisk.list(directory)) != DirectoryContent.NOTHING);
         if (holdsData) {
-            return attempt(verb, directory);
+            return run(verb, directory);
         }
         if (started) {
             say("DAMAGED: this member has taken part in the ensemble, and its data is lost. In a cluster it copies"
                     + " everything from its leader. For a single member: restore " + directory + " from a backup.");
-            return DAMAGED;
+            return Outcome.DAMAGED;
         }
         say("OK: no member has used this directory yet");
-        return OK;
+        return Outcome.OK;
     }
 
-    private int run(String verb, Path directory, Disk disk) throws IOException {
-        boolean salvages = verb.equals("salvage");
+    private Outcome run(Verb verb, Path directory, Disk disk) throws IOException {
+        boolean salvages = verb == Verb.SALVAGE;
         Closeable lock = salvages ? disk.lock() : DirectoryLock.acquireWithoutTrace(directory.toAbsolutePath());
         try {
             return salvages ? salvage(disk) : look(verb, disk);
@@ -165,22 +155,22 @@ public final class LogTool {
         }
     }
 
-    private int look(String verb, Disk disk) throws IOException {
+    private Outcome look(Verb verb, Disk disk) throws IOException {
         try (Examination found = new Examination(disk, LIMITS, true)) {
-            return verb.equals("check") ? check(found) : dump(disk, found);
+            return verb == Verb.CHECK ? check(found) : dump(disk, found);
         }
     }
 
-    private int check(Examination found) throws IOException {
+    private Outcome check(Examination found) throws IOException {
         if (found.names.contains(Names.MOVING_ASIDE) || found.names.contains(Names.MOVING_IN)) {
             say("a quarantine or salvage was interrupted; the next start of the member, or salvage, completes it");
-            return OK;
+            return Outcome.OK;
         }
         found.checkNotInvalidated();
-        found.readMeta();
+        found.readMeta(ZabConfig.NEWEST_FORMAT);
         if (found.isEmpty()) {
             say("OK: no member has used this directory yet");
-            return OK;
+            return Outcome.OK;
         }
         printMeta(found);
         found.readHistory();
@@ -195,7 +185,7 @@ public final class LogTool {
             printTail(found);
         }
         say("OK");
-        return OK;
+        return Outcome.OK;
     }
 
     private void printTail(Examination found) {
@@ -222,10 +212,10 @@ public final class LogTool {
                 + Long.toHexString(snapshot.point().hash()) + " state " + Long.toHexString(snapshot.stateDigest())));
     }
 
-    private int dump(Disk disk, Examination found) throws IOException {
+    private Outcome dump(Disk disk, Examination found) throws IOException {
         CorruptStorageException damage = null;
         try {
-            found.readMeta();
+            found.readMeta(ZabConfig.NEWEST_FORMAT);
             if (!found.isEmpty()) {
                 printMeta(found);
                 found.readHistory();
@@ -238,7 +228,7 @@ public final class LogTool {
         if (damage != null) {
             throw damage;
         }
-        return OK;
+        return Outcome.OK;
     }
 
     private void dumpRecords(Disk disk, List<String> names) throws IOException {
@@ -281,7 +271,7 @@ public final class LogTool {
         }
     }
 
-    private int salvage(Disk disk) throws IOException {
+    private Outcome salvage(Disk disk) throws IOException {
         Salvage.Kept kept = new Salvage(disk, LIMITS).run(newIncarnation);
         SnapshotInfo snapshot = kept.snapshot();
         say("kept " + (snapshot == null ? "no snapshot" : "the snapshot at record " + snapshot.lastIndex())
@@ -290,15 +280,15 @@ public final class LogTool {
                 + kept.identity().incarnation());
         say("All records after record " + kept.end().index()
                 + " are lost. The old files stay under names that begin with " + Names.ASIDE);
-        return OK;
+        return Outcome.OK;
     }
 
     /** Prints a result. It escapes file names, because other programs may have chosen them. */
     private void say(String line) {
-        out.println(Printable.printable(line, Integer.MAX_VALUE));
+        out.accept(Printable.printable(line, Integer.MAX_VALUE));
     }
 
     private void printError(String line) {
-        err.println(Printable.printable(line, Integer.MAX_VALUE));
+        err.accept(Printable.printable(line, Integer.MAX_VALUE));
     }
 }

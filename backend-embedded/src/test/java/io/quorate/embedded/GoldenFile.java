@@ -1,0 +1,20 @@
+package io.quorate.embedded;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** A resource that freezes the bytes of a format. docs/compatibility.md has the command that writes it again. */
+public final class GoldenFile {
+
+    private GoldenFile() {}
+
+    /** Returns the text of a resource. With {@code -Dquorate.golden=write}, first replaces it with the present text. */
+    public static String text(String name, String present) throws IOException {
+        Path file = Path.of("src/test/resources", name);
+        if ("write".equals(System.getProperty("quorate.golden"))) {
+            Files.writeString(file, present);
+        }
+        return Files.readString(file);
+    }
+}

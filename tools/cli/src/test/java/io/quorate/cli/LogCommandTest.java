@@ -1,0 +1,112 @@
+package io.quorate.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.Bytes;
+import io.quorate.Commit;
+import io.quorate.Key;
+import io.quorate.Quorate;
+import io.quorate.embedded.EmbeddedEnsemble;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs {@code quorate log} on the files of a real member. The engine's {@code LogToolTest} covers the details. */
+final class LogCommandTest {
+    private static final String MARK = "Z".repeat(4_000);
+
+    @TempDir
+    private Path parent;
+
+    private String output = "";
+
+    private int run(String... args) {
+        StringWriter text = new StringWriter();
+        int status = QuorateCommand.commandLine(Quorate.Builder::open)
+                .setOut(new PrintWriter(text))
+                .setErr(new PrintWriter(text))
+                .execute(Stream.concat(Stream.of("log"), Stream.of(args)).toArray(String[]::new));
+        output = text.toString();
+        return status;
+    }
+
+    @Test
+    void usageNamesTheVerbsAndExitStates() {
+        for (String[] wrong : new String[][] {{"check"}, {"repair", "x"}, {"check", "x", "y"}, {}}) {
+            assertThat(run(wrong)).as(output).isEqualTo(QuorateCommand.FAILED);
+            assertThat(output).contains("--help");
+        }
+        assertThat(output).contains("check", "dump", "salvage", "Exit status");
+        assertThat(run("check", parent.resolve("absent").toString())).isEqualTo(QuorateCommand.FAILED);
+        assertThat(output).contains("absent does not exist");
+    }
+
+    @Test
+    void directoryOfAnotherProcessIsRefused() throws Exception {
+        try (EmbeddedEnsemble running = EmbeddedEnsemble.durable(parent, 1).start()) {
+            assertThat(running.leader()).isPresent();
+            Process process = new ProcessBuilder(
+                            Path.of(System.getProperty("java.home"), "bin", "java")
+                                    .toString(),
+                            "-XX:TieredStopAtLevel=1",
+                            "-cp",
+                            System.getProperty("java.class.path"),
+                            QuorateCommand.class.getName(),
+                            "log",
+                            "check",
+                            parent.resolve("member-1").toString())
+                    .redirectErrorStream(true)
+                    .start();
+
+            assertThat(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                    .contains("is in use by process " + ProcessHandle.current().pid());
+            assertThat(process.waitFor()).isEqualTo(QuorateCommand.FAILED);
+        }
+    }
+
+    @Test
+    void salvagedMemberStartsWithTheKeptDataAndReportsIt() throws Exception {
+        Path directory = parent.resolve("ensemble");
+        try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.durable(directory, 1).start();
+                Quorate client = Quorate.open(ensemble.backend())) {
+            create(client, "/kept", "1");
+            create(client, "/marked", MARK);
+        }
+        Path member = directory.resolve("member-1");
+        assertThat(run("check", member.toString())).as(output).isZero();
+        assertThat(run("dump", member.toString())).as(output).isZero();
+        assertThat(output).contains("opened this session", "created /kept").doesNotContain(MARK);
+        flipInMark(member.resolve("seg-0000000000000001"));
+        assertThat(run("check", member.toString())).as(output).isEqualTo(1);
+        assertThat(run("salvage", member.toString())).as(output).isZero();
+
+        try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.durable(directory, 1).start();
+                Quorate client = Quorate.open(ensemble.backend())) {
+            assertThat(client.get(Key.of("/kept"))).isPresent();
+            assertThat(client.get(Key.of("/marked"))).as("after the damage").isEmpty();
+            // The member publishes its status a moment later.
+            await().untilAsserted(() -> assertThat(ensemble.status().get(0).alert())
+                    .hasValueSatisfying(alert -> assertThat(alert).contains("salvaged")));
+            create(client, "/marked", "2");
+        }
+    }
+
+    private static void create(Quorate client, String key, String value) throws InterruptedException {
+        client.commit(Commit.builder().create(Key.of(key), Bytes.utf8(value)).build());
+    }
+
+    private static void flipInMark(Path segment) throws IOException {
+        byte[] bytes = Files.readAllBytes(segment);
+        int mark = new String(bytes, StandardCharsets.ISO_8859_1).indexOf(MARK);
+        assertThat(mark).as("place of the marked value").isPositive();
+        bytes[mark + 2_000] ^= 1;
+        Files.write(segment, bytes);
+    }
+}
