@@ -46,13 +46,19 @@
 
   <profiles>
     <profile>
-      <!-- Mutation testing of the recipes with PIT. Run it with .ci/mutate, which also lists the survivors. -->
+      <!--
+        Mutation testing of a package or a class of the recipes with PIT. The report is target/pit-reports/index.html.
+        mvn -pl testing/recipes -am process-test-classes -Dmutate=group.MemberNote -Dmutate.tests='io.quorate.group.*'
+      -->
       <id>mutate</id>
+      <activation>
+        <property>
+          <name>mutate</name>
+        </property>
+      </activation>
       <properties>
-        <mutate.classes>io.quorate.*</mutate.classes>
         <mutate.tests>io.quorate.*Test</mutate.tests>
         <mutate.threads>2</mutate.threads>
-        <mutate.reports>${project.build.directory}/pit-reports</mutate.reports>
       </properties>
       <dependencyManagement>
         <dependencies>
@@ -65,6 +71,11 @@
         </dependencies>
       </dependencyManagement>
       <dependencies>
+        <!-- PIT mutates only the modules that are direct dependencies. -->
+        <dependency>
+          <groupId>io.quorate</groupId>
+          <artifactId>quorate-recipes</artifactId>
+        </dependency>
         <!-- For the unit tests of the recipes, where these are optional. -->
         <dependency>
           <groupId>com.fasterxml.jackson.core</groupId>
@@ -105,23 +116,22 @@
                   <additionalClasspathElements>
                     <element>${maven.multiModuleProjectDirectory}/recipes/target/test-classes</element>
                   </additionalClasspathElements>
-                  <targetClasses>${mutate.classes}</targetClasses>
+                  <targetClasses>io.quorate.${mutate}*</targetClasses>
                   <excludedClasses>
                     <class>io.quorate.testing.*</class>
                     <class>io.quorate.*.testing.*</class>
                     <class>io.quorate.support.*</class>
                   </excludedClasses>
                   <targetTests>${mutate.tests}</targetTests>
-                  <!-- Slow tests, and tests of the test tools. -->
+                  <!-- Slow tests. -->
                   <excludedTestClasses>
                     <class>*.ArchitectureTest</class>
                     <class>*.ModelRefusalContractTest</class>
-                    <class>*.ModelBackend*</class>
-                    <class>io.quorate.linearizability.*</class>
                     <class>io.quorate.text.*</class>
                   </excludedTestClasses>
                   <excludedGroups>
-                    <group>thorough</group>
+                    <group>gate</group>
+                    <group>full</group>
                     <group>real-time</group>
                   </excludedGroups>
                   <avoidCallsTo>
@@ -141,11 +151,6 @@
                     <arg>-Djunit.jupiter.extensions.autodetection.enabled=true</arg>
                     <arg>-Djunit.jupiter.extensions.autodetection.include=*.PitDryDiscovery</arg>
                   </jvmArgs>
-                  <reportsDirectory>${mutate.reports}</reportsDirectory>
-                  <outputFormats>
-                    <format>XML</format>
-                    <format>HTML</format>
-                  </outputFormats>
                 </configuration>
               </execution>
             </executions>

@@ -2,13 +2,7 @@ package io.quorate.embedded.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.Quorate;
-import io.quorate.embedded.EmbeddedEnsemble;
-import io.quorate.mutation.testing.Mutants;
-import io.quorate.mutation.testing.MutatedClasses;
-import io.quorate.mutation.testing.Mutation;
 import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,7 +13,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -27,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Replays the scenario scripts. {@link ScenarioScript#main} rewrites them. */
 class ScenarioTest {
 
-    private static final Path SCRIPTS = Path.of("src/test/resources/zab");
+    static final Path SCRIPTS = Path.of("src/test/resources/zab");
     private static final Pattern ROW = Pattern.compile("\\| (\\d+|–) \\| .* \\| (.*) \\| (.*) \\|");
     private static final Pattern NAME = Pattern.compile("`([^`]+)`");
 
@@ -80,56 +73,5 @@ class ScenarioTest {
                 .map(script -> script.getFileName().toString().replace(".txt", ""))
                 .toList();
         assertThat(named).as("scripts in the README").isEqualTo(new TreeSet<>(files));
-    }
-
-    static List<Row> rowsWithMistakes() throws IOException {
-        return Mutants.ofThisRun(
-                rows().stream().filter(row -> !row.mistakes().isEmpty()).toList());
-    }
-
-    /** Each scenario must detect its mutant. */
-    @ParameterizedTest
-    @MethodSource("rowsWithMistakes")
-    void scenarioDetectsItsMistake(Row row) throws Exception {
-        for (String mistake : row.mistakes()) {
-            Scripts engine = engineWith(mistake);
-            boolean noticed = false;
-            for (String script : row.scripts()) {
-                noticed |= notices(Files.readAllLines(SCRIPTS.resolve(script + ".txt")), engine);
-            }
-            assertThat(noticed).as(mistake + " is noticed by " + row.scripts()).isTrue();
-        }
-    }
-
-    /** Replays scripts with the classes of one class loader. */
-    private interface Scripts {
-        @Nullable
-        Object replay(List<String> script) throws Exception;
-    }
-
-    private static Scripts engineWith(String mistake) throws IOException {
-        String name = mistake.substring(mistake.indexOf('.') + 1);
-        List<Mutation> mutations;
-        if (mistake.startsWith("zab.")) {
-            mutations = ProtocolBug.valueOf(name).mutations;
-        } else if (mistake.startsWith("source.")) {
-            mutations = SourceBug.valueOf(name).mutations;
-        } else {
-            return script -> ScenarioScript.replay(script, EnvironmentMutant.of(mistake));
-        }
-        MutatedClasses classes = MutatedClasses.with(mutations, Quorate.class, EmbeddedEnsemble.class);
-        return script -> classes.call(ScenarioScript.class, "replay", script);
-    }
-
-    private static boolean notices(List<String> script, Scripts engine) throws Exception {
-        try {
-            return !script.equals(engine.replay(script));
-        } catch (IllegalStateException
-                | IllegalArgumentException
-                | IndexOutOfBoundsException
-                | InvocationTargetException e) {
-            // The mistake aborts the script.
-            return true;
-        }
     }
 }

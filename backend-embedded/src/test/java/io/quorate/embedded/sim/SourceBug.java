@@ -1,11 +1,8 @@
 package io.quorate.embedded.sim;
 
-import io.quorate.Quorate;
-import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.mutation.testing.FirstFailure;
 import io.quorate.mutation.testing.MutatedClasses;
 import io.quorate.mutation.testing.Mutation;
-import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -326,7 +323,7 @@ enum SourceBug {
     SEQUENCE_NUMBER_REPEATS(Check.HISTORIES, Source.TREE, "if (change.sequential()) { siblings.sequence++; }", "");
 
     /** The tests, each for one kind of mistake. */
-    private enum Check {
+    enum Check {
         CRASHES("log.CrashConsistencyTest"),
         CRASHES_OF_A_BUSY_STORAGE("member.StoreRunTest"),
         LAST_WRITE("sim.LastWriteTest"),
@@ -345,6 +342,12 @@ enum SourceBug {
         Check(String test) {
             this.test = "io.quorate.embedded." + test;
         }
+
+        /** Runs the test on these classes. Returns its first failure, or null. */
+        @Nullable
+        AssertionError firstFailure(MutatedClasses classes) throws ClassNotFoundException {
+            return FirstFailure.in(classes.loadClass(test));
+        }
     }
 
     /** Sources with several mistakes. */
@@ -361,7 +364,7 @@ enum SourceBug {
         static final String TREE = "tree/ZnodeTree.java";
     }
 
-    private final Check check;
+    final Check check;
 
     @SuppressWarnings("ImmutableEnumChecker") // The list never changes.
     final List<Mutation> mutations;
@@ -370,12 +373,5 @@ enum SourceBug {
     SourceBug(Check check, String... changes) {
         this.check = check;
         this.mutations = Mutation.in("backend-embedded/src/main/java/io/quorate/embedded/", changes);
-    }
-
-    /** Returns the first test that fails because of the mistake, or null. */
-    @Nullable
-    String noticedBy() throws IOException, ClassNotFoundException {
-        MutatedClasses classes = MutatedClasses.with(mutations, Quorate.class, EmbeddedEnsemble.class);
-        return FirstFailure.in(classes.loadClass(check.test));
     }
 }

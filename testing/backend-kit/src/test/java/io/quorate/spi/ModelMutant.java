@@ -264,7 +264,7 @@ enum ModelMutant {
     /** A service that is up is described as down, and the reverse. */
     DESCRIPTION_IS_INVERTED("ModelBackend.java", "up = service.isRunning();", "up = !service.isRunning();");
 
-    static final String SOURCES = "testing/backend-kit/src/main/java/io/quorate/spi/testing/";
+    private static final String SOURCES = "testing/backend-kit/src/main/java/io/quorate/spi/testing/";
 
     @SuppressWarnings("ImmutableEnumChecker") // The list never changes.
     private final List<Mutation> mutations;

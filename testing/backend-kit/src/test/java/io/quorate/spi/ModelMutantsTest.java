@@ -3,21 +3,20 @@ package io.quorate.spi;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.mutation.testing.FirstFailure;
-import io.quorate.mutation.testing.Mutants;
 import io.quorate.mutation.testing.MutatedClasses;
-import io.quorate.mutation.testing.Mutation;
 import io.quorate.spi.testing.BackendContract;
 import io.quorate.spi.testing.BackendFixture;
 import io.quorate.spi.testing.ModelBackend;
 import io.quorate.spi.testing.ModelFixture;
-import io.quorate.support.Gate;
+import io.quorate.support.Full;
 import java.time.Duration;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Shows that the backend contract can fail: it must detect every {@link ModelMutant}. */
-@Gate
+@Full
 class ModelMutantsTest {
 
     /** The contract on the model of this class's loader. Nested, so that no build runs it as a test of its own. */
@@ -28,26 +27,21 @@ class ModelMutantsTest {
         }
     }
 
-    private static @Nullable String firstFailureWith(List<Mutation> mutations) throws Exception {
-        MutatedClasses classes = MutatedClasses.with(mutations, Session.class, ModelBackend.class);
+    private static @Nullable AssertionError firstFailure(MutatedClasses classes) throws ClassNotFoundException {
         return FirstFailure.in(classes.loadClass(ContractOnTheModel.class.getName()));
     }
 
-    @Test
-    void contractDetectsEveryMutant() throws Exception {
-        Mutants mutants = new Mutants();
-        for (ModelMutant mutant : Mutants.ofThisRun(List.of(ModelMutant.values()), ModelMutant::mutations)) {
-            mutants.report(mutant.name(), firstFailureWith(mutant.mutations()));
-        }
-        assertThat(mutants.missed()).isEmpty();
+    @ParameterizedTest
+    @EnumSource
+    void contractDetectsTheMutant(ModelMutant mutant) throws Exception {
+        MutatedClasses classes = MutatedClasses.with(mutant.mutations(), Session.class, ModelBackend.class);
+
+        assertThat(firstFailure(classes)).as("the failure of %s", mutant).isNotNull();
     }
 
     /** Otherwise a failure that comes from reloading the classes would count as a detection. */
     @Test
     void contractPassesOnAReloadedModelWithoutChanges() throws Exception {
-        List<Mutation> noChange =
-                Mutation.in(ModelMutant.SOURCES, "ModelService.java", "running = false;", "running = false;");
-
-        assertThat(firstFailureWith(noChange)).isNull();
+        assertThat(firstFailure(MutatedClasses.unchanged())).isNull();
     }
 }

@@ -1,13 +1,6 @@
 package io.quorate.breaker;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.quorate.Quorate;
-import io.quorate.mutation.testing.Mutants;
-import io.quorate.mutation.testing.MutatedClasses;
-import io.quorate.support.Gate;
 import io.quorate.support.Seeds;
-import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -33,19 +26,5 @@ final class SharedBreakerSimulationTest {
                 .flatMap(scenario -> Seeds.stream(
                                 scenario == Scenario.ALL_INSTANCES_AGREE_AFTER_RANDOM_FAULTS ? CHAOTIC_SEEDS : SEEDS)
                         .mapToObj(seed -> Arguments.of(scenario, seed)));
-    }
-
-    static List<Mistake> mistakes() {
-        return Mutants.ofThisRun(List.of(Mistake.values()), mistake -> List.of(mistake.mutation));
-    }
-
-    /** A check that cannot fail proves nothing. */
-    @ParameterizedTest
-    @MethodSource("mistakes")
-    @Gate
-    void everyMutantIsCaught(Mistake mistake) throws Exception {
-        MutatedClasses classes = MutatedClasses.with(List.of(mistake.mutation), Quorate.class);
-
-        assertThat(classes.call(Mistake.class, "isNoticed", mistake.name())).isEqualTo(true);
     }
 }

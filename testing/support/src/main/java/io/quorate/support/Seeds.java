@@ -15,7 +15,7 @@ public final class Seeds {
     /** How many times as many seeds a search may take, so that no test depends on luck. */
     private static final int SEARCH_FACTOR = 20;
 
-    /** A search for a mutant ends with the first failure, and must not miss the mutant by chance. */
+    /** A test on a mutant takes the seeds of the full tier, which the unchanged code is known to pass. */
     private static final boolean HAS_A_MISTAKE =
             Seeds.class.getClassLoader().getClass().getName().equals(MutatedClasses.class.getName());
 
@@ -49,12 +49,9 @@ public final class Seeds {
         return HAS_A_MISTAKE || IS_FULL_TIER ? count : Math.max(1, count / FULL_FACTOR);
     }
 
-    /**
-     * Returns how many seeds a test tries that usually tries so many: fewer in a quick run, and more of them if it has
-     * to notice a mutant.
-     */
+    /** Returns how many seeds a test tries in this run, if it tries so many in the full tier. */
     public static int count(int usual) {
-        return HAS_A_MISTAKE ? SEARCH_FACTOR * usual : ofThisRun(usual);
+        return ofThisRun(usual);
     }
 
     /**

@@ -80,7 +80,7 @@ final class JobWorkload implements Workload {
         this.changesSchedule = engine.random().chance(0.7);
         this.firstVariant = engine.random().below(6);
         this.tolerance = Duration.ofMillis(engine.random().between(100, 10_000));
-        // A further random number would invalidate the recorded seeds of all mutants whose schedules have a job.
+        // A further random number would change the schedules of the seeds that once failed.
         this.hasHourlyInstance = tolerance.toMillis() % 7 == 0;
     }
 

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>N9: at any real time, at most one candidate leads, or works in a task under a proven term. A leader has its entry,
  * unless the operator has removed it, and got the leadership in its turn. Terms increase, and each listener receives
- * complete terms one after another. A task that ignores its stop signal loses its term after the close timeout.
+ * complete terms one after another. A task that ignores its stop signal loses its term after the close timeout. A
+ * closed candidate leaves the queue.
  */
 final class LeaderWorkload implements Workload {
 
@@ -250,12 +251,15 @@ final class LeaderWorkload implements Workload {
                 somebodyLeads = true;
             }
         }
-        return somebodyLeads;
+        // Each client has one open candidate, so a second ticket is that of a closed one.
+        return somebodyLeads && !truth.hasSessionWithSeveralTickets();
     }
 
     @Override
     public String describe() {
-        return "nobody leads, or whose entry was removed does";
+        return truth.hasSessionWithSeveralTickets()
+                ? "a closed candidate is still in the queue"
+                : "no candidate leads, or one leads whose entry was removed";
     }
 
     @Override

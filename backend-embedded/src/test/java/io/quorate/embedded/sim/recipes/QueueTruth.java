@@ -69,6 +69,12 @@ final class QueueTruth {
         });
     }
 
+    /** Returns whether one session owns more than one ticket now. */
+    boolean hasSessionWithSeveralTickets() {
+        List<Entry> all = ticketsAt(engine.committedIndex());
+        return all.stream().map(Entry::owner).distinct().count() < all.size();
+    }
+
     // ---- holders
 
     /** Returns whether the ticket of a token exists. */

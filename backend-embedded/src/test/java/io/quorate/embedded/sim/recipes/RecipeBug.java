@@ -1,9 +1,13 @@
 package io.quorate.embedded.sim.recipes;
 
 import io.quorate.mutation.testing.Mutation;
+import java.util.List;
 
-/** Mistakes in the recipes and in the code of their sessions. Some schedule must detect each. */
-enum RecipeBug {
+/**
+ * Mistakes in leases, locks, leaders and sessions. Some schedule must detect each. PIT mutates the other recipes, so
+ * add none of them here.
+ */
+public enum RecipeBug {
 
     // ---- ownership
 
@@ -83,7 +87,9 @@ enum RecipeBug {
             "if (!isThere && !batch.gap()) { gone(entry, number, first);"),
     /** A client gives up instead of waiting. */
     GIVES_UP_INSTEAD_OF_WAITING(
-            Source.ACQUISITION, "queued = true; if (isTry) { completeEmpty(); }", "queued = true; completeEmpty();"),
+            Source.ACQUISITION,
+            "queued = true; if (isTry) { completeEmpty(); }",
+            "queued = true; if (isTry) { completeEmpty(); } else { completion.execute(() -> result.complete(null)); }"),
     /** An attempt without waiting fails although the lock is free. */
     TRYING_GIVES_UP_TOO_EARLY(
             Source.TRY_CHECK,
@@ -149,228 +155,17 @@ enum RecipeBug {
     ELECTION_DOES_NOT_STAND_AGAIN(
             Source.ELECTION, "candidacy.enterAfter(failure == null ? firstDelay : pauses.next());", ""),
 
-    // ---- groups
+    // ---- after a session has expired
 
     /** A member does not join again after its session has expired. */
     MEMBER_JOINS_ONCE(Source.REJOINING, "log.info(\"{} lost its entry, and joins again\", what); join();", ""),
-    /** A member that leaves while it joins stays. */
-    EARLY_LEAVER_STAYS(
-            Source.REJOINING,
-            "if (ended) { release(on, tickets == null ? null : tickets.get(0));",
-            "if (ended) { release(on, null);"),
-    /** Data that changes while a member joins is not written. */
-    EARLY_UPDATE_IS_LOST(Source.REJOINING, "write(); onJoined.run();", "onJoined.run();"),
     /** A group keeps its old members when a new session reads it again. */
     GROUP_KEEPS_FORMER_MEMBERS(Source.TICKETS, "created.clear(); revisions.clear(); tickets.clear();", ""),
-    /** Members are not in order. */
-    MEMBERS_ARE_NOT_IN_ORDER(
-            Source.TICKETS, "-1 - Collections.binarySearch(revisions, entry.createRevision())", "tickets.size()"),
-
-    // ---- service discovery
-
-    /** An instance that closes looks like a crashed one. */
-    CLOSE_LOOKS_LIKE_A_CRASH(Source.REGISTRATION, "context().openSession() != null;", "false;"),
-    /** A caller keeps a closed instance if its watch has skipped the drain. */
-    SKIPPED_DRAIN_LOOKS_LIKE_A_CRASH(Source.PEERS, "afterClose || !peer.isConfirmed()", "!peer.isConfirmed()"),
-    /** A caller ejects any number of instances. */
-    EJECTIONS_HAVE_NO_LIMIT(Source.PEERS, "registered().count() / 2", "registered().count()"),
-    /** The limit of ejections is exceeded when other instances leave. */
-    EJECTIONS_IGNORE_LEAVERS(Source.PEERS, ".skip(ejectionLimit())", ".skip(Long.MAX_VALUE)"),
-    /** A caller uses the entry of a crashed process instead of that of its successor. */
-    OLD_REGISTRATION_COUNTS(
-            Source.PEERS,
-            "registered.put(instance.endpoint(), instance)",
-            "registered.putIfAbsent(instance.endpoint(), instance)"),
-    /** Callers use instances that are about to leave. */
-    DRAINING_INSTANCE_IS_CALLED(Source.PEERS, "!peer.isMissing() && !peer.instance().draining()", "!peer.isMissing()"),
-    /** A caller never removes an instance. */
-    FORMER_INSTANCES_ARE_CALLED(Source.PEERS, "!peer.isMissing() && !registered.containsKey(peer.endpoint())", "false"),
-
-    // ---- shards
-
-    /** The plan alone determines the owner of a shard. */
-    PLAN_MAKES_OWNERS(Source.SHARDS, "keys.owners(index))", "keys.owners(index).child(\"of-\" + self()))"),
-    /** An owner keeps a shard that the plan gives to another member. */
-    SHARD_IS_NOT_HANDED_OVER(
-            Source.SHARDS, "|| view.isAwaited(index))) { leave(shard); }", "|| view.isAwaited(index))) { }"),
-    /** Shards stay reserved for members that never return. */
-    SHARDS_WAIT_FOR_THE_DEAD(Source.RESERVATIONS, "expired.add(slot.member());", ""),
-    /** A planner creates only one plan. */
-    PLANNER_STOPS_AFTER_ITS_FIRST_PLAN(Source.PLANNER, "isCommitting = false; if", "if"),
-    /** A member does not notice that it has become the planner. */
-    NEW_PLANNER_IS_NOT_NOTICED(
-            Source.SHARDS,
-            "followPlan(); planner.changed(); }",
-            "followPlan(); if (served.isEmpty()) { planner.changed(); } }"),
-    /** A shard is given to a second member. */
-    SHARD_IS_PLANNED_TWICE(Source.BALANCE, "slot.owned().forEach(assigned::set);", ""),
-    /** A process that restarts before its old session has ended counts as a further member. */
-    RESTARTED_MEMBER_IS_A_STRANGER(
-            Source.SUCCESSION,
-            "return byName.getOrDefault(name, List.of());",
-            "return byName.getOrDefault(name, List.of()).stream()"
-                    + ".filter(member -> withoutSlot.containsKey(member.joined())).toList();"),
-    /** A shard stays on the instance on which it fails. */
-    FAILING_SHARD_STAYS(Source.BALANCE, "handOnDeclined(); setTargets();", "setTargets();"),
-    /** The number of shards of an earlier release stays for ever. */
-    OLD_NUMBER_OF_SHARDS_STAYS(Source.PLANNER, "return isAbandoned(plan);", "return false;"),
-
-    // ---- scheduled jobs
-
-    /** An instance with an old view of a job overwrites what others have claimed since. */
-    CLAIM_OVERWRITES_A_LATER_ONE(Source.JOB_ENTRY, "commit.update(found, value)", "commit.update(key, value)"),
-    /** Completed due times are not stored. */
-    CLAIMED_DUE_TIME_IS_FORGOTTEN(
-            Source.DUE_TIMES, "claimed(record.withOverdue(overdue.subList(1, overdue.size())),", "claimed(record,"),
-    /** A clock that was set back determines the next due times. */
-    CLOCK_DECIDES_WHAT_HAS_RUN(
-            Source.JOB,
-            "return now.isAfter(record.decidedUntil()) ? next.resumed(now) : next;",
-            "return next.resumed(now);"),
-    /** A lost run is repeated although the settings forbid it. */
-    LOST_RUN_IS_ALWAYS_REPEATED(
-            Source.DUE_TIMES, "settings.repeatLostRuns() && losses <= MAX_REPETITIONS", "losses <= MAX_REPETITIONS"),
-    /** The next instance begins while the task still works. */
-    TERM_ENDS_BEFORE_THE_TASK(Source.JOB_TERM, "execution = started;", "execution = started; end.complete(null);"),
-    /** A claim that arrives after the end of its term counts as a lost run. */
-    RUN_THAT_NEVER_BEGAN_IS_LOST(
-            Source.JOB_TERM, "job.corrections().neverBegan(runner.token(), claim.requested());", ""),
-    /** Only the schedule of the instance that leads counts. */
-    SCHEDULE_OF_A_WAITING_INSTANCE_IS_IGNORED(
-            Source.DUE_TIMES, "JobRecord next = sweep.finishWaiting();", "JobRecord next = record;"),
-    /** A new schedule continues at the last due time of the former one. */
-    NEW_SCHEDULE_BEGINS_IN_THE_PAST(
-            Source.SWEEP, "this.since = schedule.since(now);", "this.since = record.decidedUntil();"),
-
-    // ---- task queues
-
-    /** A task counts as abandoned while its consumer works. */
-    TASK_IS_TAKEN_FROM_ITS_CONSUMER(Source.TASK_BOARD, "filter(consumers::contains)", "filter(consumer -> false)"),
-    /** A task is removed when a consumer receives it. */
-    TASK_IS_REMOVED_TOO_EARLY(Source.TASK_TAKER, ".create(taken.key(), taken.value())", ""),
-    /** A result is stored, but the task stays in the queue. */
-    TASK_OUTLIVES_ITS_RESULT(
-            Source.TASK_STORE,
-            "obsolete.forEach(key -> all.add(",
-            "if (changes.isEmpty()) obsolete.forEach(key -> all.add("),
-    /** No consumer takes over the tasks of crashed ones. */
-    ABANDONED_TASKS_STAY(Source.TASK_BOARD, "filter(consumers::contains)", "filter(consumer -> true)"),
-    /** A consumer takes over only the tasks of consumers that its watch has shown. */
-    TASK_OF_AN_UNSEEN_CONSUMER_STAYS(
-            Source.TASK_BOARD,
-            "StoredTask.read(put.entry())",
-            "StoredTask.read(put.entry()).filter(task -> batch.initial() || task.consumer().stream().allMatch(name ->"
-                    + " tickets.list().contains(name)"
-                    + " || batch.changes().stream().anyMatch(other -> other.key().name().equals(name))))"),
-    /** A task that arrives after its caller has stopped waiting stays with the context. */
-    UNWANTED_TASK_IS_KEPT(
-            Source.TAKE_REQUEST,
-            "if (result.isDone()) { task.withdraw(); return; }",
-            "if (result.isDone()) { return; }"),
-    /** A task that may be in the queue is added again. */
-    PUT_IS_REPEATED(
-            Source.TASK_STORE,
-            "Failures.ifOutdated(() -> attempt(attempts - 1))",
-            "failure -> Failures.isOutdated(Failures.of(failure))"
-                    + " || Failures.of(failure) instanceof io.quorate.OutcomeUnknownException"
-                    + " ? attempt(attempts - 1) : CompletableFuture.failedFuture(failure)"),
-    /** A full queue accepts another task. */
-    FULL_QUEUE_TAKES_A_TASK(
-            Source.TASK_STORE,
-            "* settings.capacity()) >>> Integer.SIZE",
-            "* (settings.capacity() + 1)) >>> Integer.SIZE"),
-    /** If the backend does not accept a returned task at once, the task stays with its old consumer. */
-    GIVING_A_TASK_BACK_IS_NOT_REPEATED(
-            Source.HELD_TASK, "context.schedule(PAUSE, () -> returnToQueue(next));", "settled.complete(null);"),
-
-    // ---- barriers
-
-    /** A round begins although a party has stopped waiting. */
-    ARRIVALS_ARE_NOT_GUARDED(Source.BARRIER_PARTY, "tickets.forEach(each -> change.guard(Guard.exists(each)));", ""),
-    /** A party stops waiting although the others have entered with it. */
-    GIVING_UP_IS_NOT_GUARDED(Source.BARRIER_PARTY, ".guard(Guard.unchanged(mine.queue(), now.roundRevision()))", ""),
-    /** A round begins before all parties of the last one have left. */
-    ROUNDS_OVERLAP(Source.BARRIER_ROUND, "|| queue.stream().anyMatch(this::has)) {", ") {"),
-    /** A party leaves while the others still work. */
-    PARTY_LEAVES_ALONE(Source.BARRIER_STATE, "return working.size() <= 1 && last", "return last"),
-    /** The others wait for a party that was lost. */
-    LOST_PARTY_IS_NOT_NOTICED(
-            Source.BARRIER_PARTY, "} else if (!isMyRound || now.isBroken()) {", "} else if (!isMyRound) {"),
-    /** A waiting party does not notice that its round has begun. */
-    PARTY_MISSES_ITS_ROUND(
-            Source.BARRIER_WAIT, "&& Round.parse(put.entry().value()).has(ticket.key())) {", "&& false) {"),
-    /** A process that has restarted enters together with the ticket of its old session. */
-    RESTARTED_PARTY_COUNTS_TWICE(Source.BARRIER_PARTY, "&& areAlive(now.tickets().subList(0, parties), now)", ""),
-    /** A client finds a latch open that was reset. */
-    LATCH_IS_READ_FROM_AN_OLD_STATE(Source.LATCH_PARTS, "CachingWatcher.startWithLatest(context,", "context.watch("),
-    /** A part counts as counted down although the commit has failed. */
-    PART_IS_LOST(Source.LATCH_PARTS, "if (cause == null || Reason.KEY_EXISTS.isReasonOf(cause)) {", "if (true) {"),
-    /** A party whose session has expired waits without a new ticket. */
-    PARTY_LINES_UP_ONCE(Source.BARRIER_PARTY, "if (late == null) { ticket.request(); }", "if (late == null) {}"),
-
-    // ---- values and ids
-
-    /** An addition overwrites later ones of other clients. */
-    SUM_OVERWRITES_A_LATER_ONE(
-            Source.VALUE, "new Op.Update(key, value, revision)", "new Op.Update(key, value, Op.ANY_REVISION)"),
-    /** An addition with an unknown outcome is repeated. */
-    UNCERTAIN_ADDITION_IS_REPEATED(
-            Source.ADDITIONS,
-            "cause instanceof SessionExpiredException",
-            "cause.outcome() != QuorateException.Outcome.DID_NOT_HAPPEN"),
-    /** An addition whose commit has failed is confirmed. */
-    FAILED_ADDITION_IS_CONFIRMED(
-            Source.ADDITIONS, "putBack(batch); } else {", "batch.forEach(this::complete); } else {"),
-    /** Additions that arrive during a commit are lost. */
-    WAITING_ADDITIONS_ARE_FORGOTTEN(Source.ADDITIONS, "if (!isOver) { beginRound(); }", ""),
-    /** Clients add different offsets to the revisions. */
-    OFFSET_OF_IDS_IS_NOT_GUARDED(Source.ID_BLOCKS, ".guard(Guard.unchanged(key, agreed.revision()))", ""),
-    /** The floor of ids is lost with the generator's entry. */
-    FLOOR_OF_IDS_HAS_NO_COPY(Source.ID_BLOCKS, "long copied = blocksOf(foundCopy);", "long copied = stored;"),
-    /** A block of ids is used twice. */
-    BLOCK_OF_IDS_IS_USED_TWICE(Source.IDS, "next = blocks.remove();", "next = blocks.peekLast();"),
-
-    // ---- configuration and breakers
-
-    /** A watcher reports a commit key by key. */
-    TWO_REVISIONS_ARE_MIXED(
-            Source.CONFIG,
-            "published.setState(read(batch));",
-            "for (io.quorate.spi.WatchBatch.Change each : batch.changes()) { ConfigSource source = read("
-                    + "new WatchBatch(batch.revision(), batch.initial(), batch.gap(), List.of(each)));"
-                    + " runUnlessClosed(() -> selector.offer(source)); }"),
-    /** A revision stays refused although the codec works again. */
-    REFUSED_REVISION_IS_NOT_TRIED_AGAIN(
-            Source.CONFIG_SELECTOR, "nextAttempt.set(attempts.next(), this::evaluate);", ""),
     /** A watcher ends with the session on which it began. */
     WATCHER_ENDS_WITH_ITS_SESSION(
             Source.FEED,
             "if (session.state().isTerminal()) { connect(); } else {",
-            "if (session.state().isTerminal()) { } else {"),
-    /** A rollback keeps keys that were added later. */
-    TAKING_BACK_KEEPS_NEWER_KEYS(
-            Source.PUBLISHER, "update.applyTo(base)", "update.applyTo(before.entries().overriddenBy(base))"),
-    /** An instance with an old state overwrites a newer one. */
-    EPOCH_IS_NOT_GUARDED(Source.STATE_SYNC, "expected.modRevision()", "Op.ANY_REVISION"),
-    /** The window of a killed process votes beside that of its successor. */
-    DEAD_PREDECESSOR_VOTES(Source.BREAKER_ENTRIES, "&& !isDoubtfulVote", ""),
-    /** Every instance gets a permit. */
-    PERMITS_ARE_NOT_LIMITED(Source.PERMITS, "return -1;", "return slots + (int) sync.ownShare(1_000, half.epoch());"),
-    /** An instance gets a permit for another state. */
-    PERMIT_IS_GIVEN_UNDER_ANOTHER_STATE(Source.PERMITS, ".guard(Guard.unchanged(state))", ""),
-    /** A probe begins before its permit is confirmed. */
-    PROBE_DOES_NOT_WAIT_FOR_ITS_PERMIT(
-            Source.PERMITS,
-            "if (permit.stage == Stage.FREE && permit.epoch == half.epoch()",
-            "if ((permit.stage == Stage.FREE || permit.stage == Stage.REQUESTED) && permit.epoch == half.epoch()"),
-    /** An instance does not rejoin the others after a disconnection. */
-    BREAKER_STAYS_ALONE(
-            Source.STATE_SYNC, "inSync = session.state() == SessionState.CONNECTED;", "inSync = batch.initial();"),
-    /** A local decision remains after the next shared state. */
-    DECISION_MADE_ALONE_LASTS(
-            Source.CIRCUIT,
-            "if (otherEpoch || !(seen.circuitState() instanceof CircuitState.Closed)) { local.reset(now); }",
-            "");
+            "if (session.state().isTerminal()) { } else {");
 
     /** The sources, each as its module and its path below the package {@code io.quorate}. */
     private static final class Source {
@@ -382,55 +177,32 @@ enum RecipeBug {
         static final String SEMAPHORE = "recipes/lock/SemaphoreRule.java";
         static final String LATCH = "recipes/leader/QueueLeaderLatch.java";
         static final String ELECTION = "recipes/leader/QueueLeaderElection.java";
-        static final String JOB = "recipes/job/QueueScheduledJob.java";
-        static final String JOB_ENTRY = "recipes/job/JobEntry.java";
-        static final String JOB_TERM = "recipes/job/JobTerm.java";
-        static final String SWEEP = "recipes/job/Sweep.java";
-        static final String DUE_TIMES = "recipes/job/DueTimes.java";
-        static final String CONFIG = "recipes/config/LiveConfig.java";
-        static final String CONFIG_SELECTOR = "recipes/config/ConfigSelector.java";
         static final String TRY_CHECK = "recipes/lease/TryAcquireCheck.java";
         static final String SETTING = "recipes/lease/SettingWatch.java";
         static final String RULE = "recipes/lease/GrantRule.java";
         static final String REVOCATION = "recipes/lease/Revocation.java";
-        static final String PUBLISHER = "recipes/config/Publish.java";
-        static final String STATE_SYNC = "recipes/breaker/StateSync.java";
-        static final String BREAKER_ENTRIES = "recipes/breaker/BreakerEntries.java";
-        static final String PERMITS = "recipes/breaker/Permits.java";
-        static final String CIRCUIT = "recipes/breaker/Circuit.java";
         static final String GROUP = "backend-embedded/embedded/session/WatchGroup.java";
         static final String REJOINING = "recipes/recipe/PersistentTicket.java";
         static final String TICKETS = "recipes/recipe/OrderedTickets.java";
-        static final String REGISTRATION = "recipes/discovery/GroupRegistration.java";
-        static final String PEERS = "recipes/discovery/Peers.java";
-        static final String SHARDS = "recipes/shard/PlannedShardOwner.java";
-        static final String PLANNER = "recipes/shard/Planner.java";
-        static final String RESERVATIONS = "recipes/shard/Reservations.java";
-        static final String SUCCESSION = "recipes/shard/Succession.java";
-        static final String BALANCE = "recipes/shard/Balance.java";
-        static final String TASK_STORE = "recipes/queue/TaskStore.java";
-        static final String TASK_TAKER = "recipes/queue/TaskTaker.java";
-        static final String TAKE_REQUEST = "recipes/queue/TakeRequest.java";
-        static final String TASK_BOARD = "recipes/queue/TaskBoard.java";
-        static final String HELD_TASK = "recipes/queue/HeldTask.java";
-        static final String LATCH_PARTS = "recipes/barrier/EntryLatch.java";
-        static final String BARRIER_WAIT = "recipes/barrier/QuietWait.java";
-        static final String BARRIER_PARTY = "recipes/barrier/Party.java";
-        static final String BARRIER_ROUND = "recipes/barrier/Round.java";
-        static final String BARRIER_STATE = "recipes/barrier/BarrierState.java";
-        static final String VALUE = "recipes/value/StoredValue.java";
-        static final String ADDITIONS = "recipes/value/Additions.java";
-        static final String ID_BLOCKS = "recipes/value/IdBlocks.java";
-        static final String IDS = "recipes/value/ReservedIds.java";
         static final String FEED = "recipes/recipe/PersistentWatch.java";
         static final String SESSION_CORE = "backend-embedded/embedded/session/SessionCore.java";
         static final String DELIVERIES = "backend-embedded/embedded/session/WatchDeliveries.java";
     }
 
     @SuppressWarnings("ImmutableEnumChecker") // A mutation never changes.
-    final Mutation mutation;
+    private final Mutation mutation;
 
     RecipeBug(String source, String find, String replace) {
         this.mutation = new Mutation(source.replaceFirst("/", "/src/main/java/io/quorate/"), find, replace);
+    }
+
+    /** Returns the change of the sources. */
+    public List<Mutation> mutations() {
+        return List.of(mutation);
+    }
+
+    /** Returns the only workload that a search needs to run, or an empty string for all. */
+    public String workload() {
+        return mutation.file().contains("/leader/") ? "Leader" : "";
     }
 }

@@ -16,12 +16,17 @@ import org.junit.platform.launcher.core.LauncherFactory;
 public final class FirstFailure implements TestExecutionListener {
 
     private final CancellationToken end = CancellationToken.create();
-    private @Nullable String failed;
+    private @Nullable AssertionError failure;
 
     private FirstFailure() {}
 
-    /** Runs a test class on this thread. Returns the name of the first test that fails, or null if all pass. */
-    public static @Nullable String in(Class<?> suite) {
+    /**
+     * Runs a test class on this thread. Returns the first failure, with the name of its test, or null if all tests
+     * pass.
+     *
+     * @throws LinkageError if a test failed because the classes do not fit together, which is no detection of a mutant
+     */
+    public static @Nullable AssertionError in(Class<?> suite) {
         FirstFailure listener = new FirstFailure();
         LauncherDiscoveryRequest tests = LauncherDiscoveryRequestBuilder.request()
                 .selectors(selectClass(suite))
@@ -31,13 +36,19 @@ public final class FirstFailure implements TestExecutionListener {
                         .listeners(listener)
                         .cancellationToken(listener.end)
                         .build());
-        return listener.failed;
+        for (Throwable cause = listener.failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof LinkageError error) {
+                throw error;
+            }
+        }
+        return listener.failure;
     }
 
     @Override
     public void executionFinished(TestIdentifier test, TestExecutionResult result) {
-        if (failed == null && result.getStatus() == TestExecutionResult.Status.FAILED) {
-            failed = test.getDisplayName();
+        if (failure == null && result.getStatus() == TestExecutionResult.Status.FAILED) {
+            failure = new AssertionError(
+                    test.getDisplayName(), result.getThrowable().orElse(null));
             end.cancel();
         }
     }

@@ -62,6 +62,13 @@ public final class MutatedClasses extends ClassLoader {
         }
     }
 
+    /**
+     * Loads the classes again without a change. A check must pass on these, or its failure on a mutant says nothing.
+     */
+    public static MutatedClasses unchanged() {
+        return new MutatedClasses(Map.of());
+    }
+
     /** A source in memory. */
     private static final class Source extends SimpleJavaFileObject {
 
@@ -100,7 +107,8 @@ public final class MutatedClasses extends ClassLoader {
     }
 
     /** Calls a static method of the class that has this name here, and returns its result. */
-    public @Nullable Object call(Class<?> type, String method, Object... arguments) throws Exception {
+    public @Nullable Object call(Class<?> type, String method, Object... arguments)
+            throws ReflectiveOperationException {
         for (Method each : loadClass(type.getName()).getDeclaredMethods()) {
             if (each.getName().equals(method) && each.getParameterCount() == arguments.length) {
                 each.setAccessible(true);

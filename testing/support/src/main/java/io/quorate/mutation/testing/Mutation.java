@@ -42,13 +42,8 @@ public record Mutation(String file, String find, String replace) {
         return mutations;
     }
 
-    /** Returns the source with the mistake. */
-    public String source() {
-        return applyTo(read(path()));
-    }
-
-    /** Returns the sources of a mistake that takes several changes. */
-    static Map<Path, String> sources(List<Mutation> mutations) {
+    /** Returns the changed sources by their paths. Fails if a change no longer applies. Compiles nothing. */
+    public static Map<Path, String> sources(List<Mutation> mutations) {
         Map<Path, String> sources = new LinkedHashMap<>();
         for (Mutation each : mutations) {
             Path path = each.path();
