@@ -44,6 +44,8 @@
     <module>integrations/shedlock</module>
     <module>integrations/spring-integration</module>
     <module>integrations/spring-boot</module>
+    <module>integrations/spring-cloud</module>
+    <module>testing/spring</module>
     <module>tools/cli</module>
     <module>tools/inspector</module>
   </modules>
@@ -110,6 +112,11 @@
     <spring-cloud.version>5.1.1</spring-cloud.version>
     <spring-boot.oldest>3.5.16</spring-boot.oldest>
     <spring-cloud.oldest>4.3.3</spring-cloud.oldest>
+    <micrometer.oldest>1.15.12</micrometer.oldest>
+    <!-- The modules for Spring Boot are compiled against the oldest versions. -->
+    <starter.spring-boot>${spring-boot.oldest}</starter.spring-boot>
+    <starter.spring-cloud>${spring-cloud.oldest}</starter.spring-cloud>
+    <starter.micrometer>${micrometer.oldest}</starter.micrometer>
     <spring.version>7.1.1</spring.version>
     <zookeeper.version>3.9.7</zookeeper.version>
   </properties>
@@ -178,6 +185,11 @@
       <dependency>
         <groupId>io.quorate</groupId>
         <artifactId>quorate-spring-boot-starter</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
+        <artifactId>quorate-spring-cloud</artifactId>
         <version>${project.version}</version>
       </dependency>
 
@@ -653,6 +665,34 @@
       <properties>
         <test.excluded />
       </properties>
+    </profile>
+    <profile>
+      <!-- Compiles nothing, and runs the classes of the last build on the other Spring Boot: the libraries on the newest
+           version, and the shop on the oldest. The modules that take part have a profile of the same name. -->
+      <id>other-spring-boot</id>
+      <properties>
+        <starter.spring-boot>${spring-boot.version}</starter.spring-boot>
+        <starter.spring-cloud>${spring-cloud.version}</starter.spring-cloud>
+        <starter.micrometer>${micrometer.version}</starter.micrometer>
+        <skipTests>true</skipTests>
+        <failIfNoTests>true</failIfNoTests>
+        <test.excluded />
+        <surefire.excludes>**/*$*,**/ArchitectureTest.java,**/PropertiesTest.java</surefire.excludes>
+        <surefire.reportNameSuffix>other-spring-boot</surefire.reportNameSuffix>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <skipMain>true</skipMain>
+                <skip>true</skip>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
     </profile>
     <profile>
       <!-- Error Prone and NullAway take four times as long as the compiler itself, so they run once for each change: the gate passes -Dchecks. -->

@@ -15,14 +15,12 @@
   <description>Quorate as beans of a Spring Boot application, version 3.5 or 4.</description>
 
   <properties>
-    <!-- The module is compiled against spring-boot.oldest, which brings this version. Its tests also run on spring-boot.version, which can be 4.0.0 or newer. -->
-    <micrometer.version>1.15.12</micrometer.version>
     <!-- Spring 6 has annotations whose own annotations are not on the class path. -->
     <lint>all,-classfile,-processing</lint>
     <!-- As in applications: the names of locks in the tests refer to parameters. -->
     <maven.compiler.parameters>true</maven.compiler.parameters>
-    <!-- Spring 7 needs this version. -->
-    <servlet.version>6.1.0</servlet.version>
+    <!-- Only the compiler needs this part of Spring Boot 4. -->
+    <maven.test.dependency.excludes>org.springframework.boot:spring-boot-health</maven.test.dependency.excludes>
   </properties>
 
   <dependencyManagement>
@@ -37,7 +35,7 @@
       <dependency>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-dependencies</artifactId>
-        <version>${spring-boot.oldest}</version>
+        <version>${starter.spring-boot}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -77,11 +75,6 @@
       <optional>true</optional>
     </dependency>
     <dependency>
-      <groupId>io.quorate</groupId>
-      <artifactId>quorate-testing</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-autoconfigure</artifactId>
       <optional>true</optional>
@@ -111,28 +104,14 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-test</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-jdbc</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>
-      <groupId>org.springframework</groupId>
-      <artifactId>spring-test</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter-api</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
+      <version>${starter.micrometer}</version>
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -142,30 +121,39 @@
     </dependency>
     <dependency>
       <groupId>org.springframework.cloud</groupId>
-      <artifactId>spring-cloud-commons</artifactId>
-      <version>${spring-cloud.oldest}</version>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-context</artifactId>
-      <version>${spring-cloud.oldest}</version>
+      <version>${starter.spring-cloud}</version>
       <optional>true</optional>
     </dependency>
-    <dependency>
-      <groupId>io.projectreactor</groupId>
-      <artifactId>reactor-core</artifactId>
-      <optional>true</optional>
-    </dependency>
-
     <dependency>
       <groupId>com.zaxxer</groupId>
       <artifactId>HikariCP</artifactId>
       <optional>true</optional>
     </dependency>
     <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-webmvc</artifactId>
+      <optional>true</optional>
+    </dependency>
+
+    <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-test</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-test</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>jakarta.servlet</groupId>
+      <artifactId>jakarta.servlet-api</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -189,38 +177,9 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.springframework</groupId>
-      <artifactId>spring-webmvc</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
       <groupId>jakarta.annotation</groupId>
       <artifactId>jakarta.annotation-api</artifactId>
       <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>jakarta.servlet</groupId>
-      <artifactId>jakarta.servlet-api</artifactId>
-      <version>${servlet.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-test-autoconfigure</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <!-- The @WebMvcTest of Spring Boot 4, which moved to another package. -->
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-webmvc-test</artifactId>
-      <version>${spring-boot.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.hibernate.validator</groupId>
@@ -277,128 +236,6 @@
         <configuration>
           <forkCount>1</forkCount>
         </configuration>
-        <executions>
-          <execution>
-            <id>default-test</id>
-            <configuration>
-              <classpathDependencyExcludes>
-                <classpathDependencyExclude>org.springframework.boot:spring-boot-health</classpathDependencyExclude>
-                <classpathDependencyExclude>org.springframework.boot:spring-boot-webmvc-test</classpathDependencyExclude>
-              </classpathDependencyExcludes>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- The same tests on the newest version, whose libraries replace those of the oldest. -->
-            <id>newest-spring-boot</id>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <skipTests>${test.oneVersion}</skipTests>
-              <reportNameSuffix>spring-boot-${spring-boot.version}</reportNameSuffix>
-              <excludes>
-                <exclude>**/ArchitectureTest.java</exclude>
-                <exclude>**/PropertiesTest.java</exclude>
-              </excludes>
-              <classpathDependencyExcludes>
-                <classpathDependencyExclude>org.springframework*:*</classpathDependencyExclude>
-                <classpathDependencyExclude>io.micrometer:*</classpathDependencyExclude>
-                <classpathDependencyExclude>jakarta.validation:*</classpathDependencyExclude>
-                <classpathDependencyExclude>org.hibernate*:*</classpathDependencyExclude>
-                <classpathDependencyExclude>jakarta.persistence:*</classpathDependencyExclude>
-                <classpathDependencyExclude>org.antlr:*</classpathDependencyExclude>
-                <classpathDependencyExclude>jakarta.annotation:*</classpathDependencyExclude>
-                <classpathDependencyExclude>jakarta.xml.bind:*</classpathDependencyExclude>
-                <classpathDependencyExclude>org.glassfish.jaxb:*</classpathDependencyExclude>
-                <classpathDependencyExclude>org.jboss.logging:*</classpathDependencyExclude>
-                <classpathDependencyExclude>org.apache.tomcat.embed:*</classpathDependencyExclude>
-                <classpathDependencyExclude>com.fasterxml:classmate</classpathDependencyExclude>
-                <classpathDependencyExclude>net.bytebuddy:*</classpathDependencyExclude>
-                <classpathDependencyExclude>org.slf4j:slf4j-api</classpathDependencyExclude>
-              </classpathDependencyExcludes>
-              <additionalClasspathDependencies>
-                <additionalClasspathDependency>
-                  <groupId>org.springframework.boot</groupId>
-                  <artifactId>spring-boot-starter-actuator</artifactId>
-                  <version>${spring-boot.version}</version>
-                  <exclusions>
-                    <exclusion>
-                      <groupId>org.springframework.boot</groupId>
-                      <artifactId>spring-boot-starter-logging</artifactId>
-                    </exclusion>
-                  </exclusions>
-                </additionalClasspathDependency>
-                <additionalClasspathDependency>
-                  <groupId>org.springframework.boot</groupId>
-                  <artifactId>spring-boot-jdbc</artifactId>
-                  <version>${spring-boot.version}</version>
-                </additionalClasspathDependency>
-                <additionalClasspathDependency>
-                  <groupId>org.springframework.cloud</groupId>
-                  <artifactId>spring-cloud-commons</artifactId>
-                  <version>${spring-cloud.version}</version>
-                </additionalClasspathDependency>
-                <additionalClasspathDependency>
-                  <groupId>org.springframework.cloud</groupId>
-                  <artifactId>spring-cloud-context</artifactId>
-                  <version>${spring-cloud.version}</version>
-                </additionalClasspathDependency>
-                <additionalClasspathDependency>
-                  <groupId>org.springframework.boot</groupId>
-                  <artifactId>spring-boot-hibernate</artifactId>
-                  <version>${spring-boot.version}</version>
-                  <exclusions>
-                    <!-- The starters below bring these. -->
-                    <exclusion>
-                      <groupId>jakarta.xml.bind</groupId>
-                      <artifactId>*</artifactId>
-                    </exclusion>
-                    <exclusion>
-                      <groupId>net.bytebuddy</groupId>
-                      <artifactId>*</artifactId>
-                    </exclusion>
-                    <exclusion>
-                      <groupId>org.jboss.logging</groupId>
-                      <artifactId>*</artifactId>
-                    </exclusion>
-                  </exclusions>
-                </additionalClasspathDependency>
-                <additionalClasspathDependency>
-                  <groupId>org.springframework.boot</groupId>
-                  <artifactId>spring-boot-webmvc-test</artifactId>
-                  <version>${spring-boot.version}</version>
-                </additionalClasspathDependency>
-                <additionalClasspathDependency>
-                  <groupId>org.springframework.boot</groupId>
-                  <artifactId>spring-boot-starter-validation</artifactId>
-                  <version>${spring-boot.version}</version>
-                  <exclusions>
-                    <exclusion>
-                      <groupId>org.springframework.boot</groupId>
-                      <artifactId>spring-boot-starter-logging</artifactId>
-                    </exclusion>
-                  </exclusions>
-                </additionalClasspathDependency>
-                <additionalClasspathDependency>
-                  <groupId>org.springframework.boot</groupId>
-                  <artifactId>spring-boot-starter-test</artifactId>
-                  <version>${spring-boot.version}</version>
-                  <exclusions>
-                    <exclusion>
-                      <groupId>org.springframework.boot</groupId>
-                      <artifactId>spring-boot-starter-logging</artifactId>
-                    </exclusion>
-                    <!-- No test uses it, and its agent makes the JVM print a warning. -->
-                    <exclusion>
-                      <groupId>org.mockito</groupId>
-                      <artifactId>*</artifactId>
-                    </exclusion>
-                  </exclusions>
-                </additionalClasspathDependency>
-              </additionalClasspathDependencies>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
@@ -425,6 +262,11 @@
       <dependencies>
         <dependency>
           <groupId>io.quorate</groupId>
+          <artifactId>quorate-testing</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.quorate</groupId>
           <artifactId>quorate-backend-remote</artifactId>
           <scope>test</scope>
         </dependency>
@@ -441,6 +283,36 @@
         <dependency>
           <groupId>io.quorate</groupId>
           <artifactId>quorate-test-postgres</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <!-- The parent describes this profile. -->
+      <id>other-spring-boot</id>
+      <properties>
+        <skipTests>false</skipTests>
+        <maven.test.dependency.excludes />
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-health</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-hibernate</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-micrometer-metrics</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-validation</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>

@@ -50,6 +50,10 @@
     </dependency>
     <dependency>
       <groupId>io.quorate</groupId>
+      <artifactId>quorate-spring-cloud</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.quorate</groupId>
       <artifactId>quorate-backend-remote</artifactId>
     </dependency>
     <dependency>
@@ -150,65 +154,6 @@
         </configuration>
       </plugin>
       <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- One test on the oldest version, whose libraries replace those of the newest. -->
-            <id>oldest-spring-boot</id>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <skipTests>${test.oneVersion}</skipTests>
-              <forkCount>1</forkCount>
-              <reportNameSuffix>spring-boot-${spring-boot.oldest}</reportNameSuffix>
-              <includes>
-                <include>**/SpringCloudTest.java</include>
-              </includes>
-              <classpathDependencyExcludes>
-                <classpathDependencyExclude>org.springframework*:*</classpathDependencyExclude>
-                <classpathDependencyExclude>io.micrometer:*</classpathDependencyExclude>
-                <classpathDependencyExclude>io.projectreactor*:*</classpathDependencyExclude>
-                <classpathDependencyExclude>org.apache.tomcat.embed:*</classpathDependencyExclude>
-                <classpathDependencyExclude>com.fasterxml.jackson*:*</classpathDependencyExclude>
-                <classpathDependencyExclude>tools.jackson*:*</classpathDependencyExclude>
-                <classpathDependencyExclude>org.yaml:*</classpathDependencyExclude>
-                <classpathDependencyExclude>jakarta.annotation:*</classpathDependencyExclude>
-              </classpathDependencyExcludes>
-              <additionalClasspathDependencies>
-                <additionalClasspathDependency>
-                  <groupId>org.springframework.boot</groupId>
-                  <artifactId>spring-boot-starter-web</artifactId>
-                  <version>${spring-boot.oldest}</version>
-                  <exclusions>
-                    <exclusion>
-                      <groupId>org.springframework.boot</groupId>
-                      <artifactId>spring-boot-starter-logging</artifactId>
-                    </exclusion>
-                  </exclusions>
-                </additionalClasspathDependency>
-                <additionalClasspathDependency>
-                  <groupId>org.springframework.boot</groupId>
-                  <artifactId>spring-boot-starter-actuator</artifactId>
-                  <version>${spring-boot.oldest}</version>
-                  <exclusions>
-                    <exclusion>
-                      <groupId>org.springframework.boot</groupId>
-                      <artifactId>spring-boot-starter-logging</artifactId>
-                    </exclusion>
-                  </exclusions>
-                </additionalClasspathDependency>
-                <additionalClasspathDependency>
-                  <groupId>org.springframework.cloud</groupId>
-                  <artifactId>spring-cloud-loadbalancer</artifactId>
-                  <version>${spring-cloud.oldest}</version>
-                </additionalClasspathDependency>
-              </additionalClasspathDependencies>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <configuration>
@@ -240,6 +185,17 @@
           <scope>test</scope>
         </dependency>
       </dependencies>
+    </profile>
+    <profile>
+      <!-- The parent describes this profile. -->
+      <id>other-spring-boot</id>
+      <properties>
+        <skipTests>false</skipTests>
+        <test>SpringCloudTest</test>
+        <spring-boot.version>${spring-boot.oldest}</spring-boot.version>
+        <spring-cloud.version>${spring-cloud.oldest}</spring-cloud.version>
+        <micrometer.version>${micrometer.oldest}</micrometer.version>
+      </properties>
     </profile>
   </profiles>
 </project>

@@ -22,7 +22,9 @@ module io.quorate.recipes {
             io.quorate.contracts,
             io.quorate.testing,
             io.quorate.inspector,
-            io.quorate.spring;
+            io.quorate.spring,
+            io.quorate.spring.cloud,
+            io.quorate.spring.testing;
     exports io.quorate.backup;
     exports io.quorate.barrier;
     exports io.quorate.breaker;

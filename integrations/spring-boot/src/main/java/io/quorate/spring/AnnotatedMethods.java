@@ -183,10 +183,7 @@ final class AnnotatedMethods implements SmartInstantiationAwareBeanPostProcessor
         List<MethodInterceptor> interceptors = new ArrayList<>();
         if (MethodRules.isGuarded(method)) {
             requireClient();
-            Set<String> callers = SelfCalls.callersOf(type, method);
-            MethodRules.refuse(
-                    !callers.isEmpty(),
-                    "the call on 'this' in " + callers + " bypasses the proxy; move the method to another bean");
+            SelfCalls.warnOf(type, method);
         }
         LeaderOnly leader = AnnotatedElementUtils.findMergedAnnotation(method, LeaderOnly.class);
         if (leader != null) {

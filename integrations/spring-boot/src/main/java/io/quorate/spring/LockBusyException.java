@@ -2,7 +2,6 @@ package io.quorate.spring;
 
 import io.quorate.QuorateException;
 import java.time.Duration;
-import org.springframework.boot.actuate.metrics.http.Outcome;
 
 /** A {@link Locked} method did not run, because other callers held its lock for the whole wait time. */
 public final class LockBusyException extends QuorateException {

@@ -21,6 +21,9 @@ import java.lang.annotation.Target;
  * Otherwise the thread stays interrupted, and the call throws {@link IllegalStateException}.
  *
  * <p>The application does not start if the lock could not cover the method, for example a final or asynchronous one.
+ *
+ * <p>Call the method from another bean. As with {@code @Transactional}, a call on {@code this} ignores the annotation,
+ * and takes no lock. The starter logs a warning for such calls, but does not find all of them.
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)

@@ -51,6 +51,7 @@ import org.springframework.core.env.Environment;
     MemberConfiguration.class,
     PostgresConfiguration.class,
     ImportConfiguration.class,
+    MissingSpringCloud.class,
     MetricsConfiguration.OfClient.class,
     MetricsConfiguration.OfMember.class,
     HealthOfBoot3.class,

@@ -1,5 +1,6 @@
 package io.quorate.spring;
 
+import io.quorate.internal.EscapingLogger;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Method;
@@ -10,6 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.asm.ClassReader;
 import org.springframework.asm.ClassVisitor;
@@ -23,12 +25,15 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Finds calls of a guarded method on {@code this} in the class files of a bean. Such calls bypass the proxy.
+ * Warns of calls of a guarded method on {@code this} in the class files of a bean. Such calls bypass the proxy.
  *
  * <p>The search does not track values. It trusts a method that obtains another object of the bean's type, because that
- * may be the proxy. It does not read inner classes.
+ * may be the proxy. It does not read inner classes. It also reports a helper that only guarded methods call, which is
+ * safe. Because it errs in both directions, it never ends the start.
  */
 final class SelfCalls extends ClassVisitor {
+
+    private static final Logger log = EscapingLogger.of(SelfCalls.class);
 
     private final Method guarded;
     private final Set<String> descriptors = new HashSet<>();
@@ -45,8 +50,19 @@ final class SelfCalls extends ClassVisitor {
         descriptors.add(Type.getMethodDescriptor(guarded));
     }
 
-    /** Returns the names of the methods that call a method without its guard. */
-    static Set<String> callersOf(Class<?> type, Method guarded) {
+    /** Logs a warning if methods of a class seem to call a method without its guard. */
+    static void warnOf(Class<?> type, Method guarded) {
+        Set<String> callers = callersOf(type, guarded);
+        if (!callers.isEmpty()) {
+            log.warn(
+                    "{} runs without its @Locked or @LeaderOnly when it is called on 'this' in {}. Unless these callers"
+                            + " always run under the same lock or leadership, move the method to another bean.",
+                    ClassUtils.getQualifiedMethodName(guarded, type),
+                    callers);
+        }
+    }
+
+    private static Set<String> callersOf(Class<?> type, Method guarded) {
         SelfCalls search = new SelfCalls(guarded);
         List<Class<?>> hierarchy = new ArrayList<>();
         for (Class<?> each = type; each != null && each != Object.class; each = each.getSuperclass()) {

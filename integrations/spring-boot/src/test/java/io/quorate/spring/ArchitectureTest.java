@@ -13,12 +13,9 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
                 "io.micrometer.observation",
                 "com.zaxxer.hikari",
                 "io.quorate",
-                "io.quorate.barrier",
                 "io.quorate.breaker",
                 "io.quorate.config",
-                "io.quorate.discovery",
-                "io.quorate.embedded..",
-                "io.quorate.group",
+                "io.quorate.embedded",
                 "io.quorate.job",
                 "io.quorate.leader",
                 "io.quorate.lease",
@@ -34,9 +31,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
                 "javax.sql",
                 "org.aopalliance..",
                 "org.jspecify.annotations",
-                "org.junit.jupiter.api.extension",
                 "org.slf4j",
-                "org.springframework..",
-                "reactor.core..");
+                "org.springframework..");
     }
 }

@@ -7,22 +7,39 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
 import io.quorate.TimeoutExceededException;
-import io.quorate.embedded.testing.Faults;
+import io.quorate.embedded.testing.TestEnsemble;
 import io.quorate.lease.LockLease;
-import io.quorate.spring.testing.AutoConfigureQuorate;
+import io.quorate.spi.Backend;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.context.annotation.Bean;
+import org.springframework.test.annotation.DirtiesContext;
 
 @SpringBootTest(
-        classes = LockedTest.Orders.class,
+        classes = {LockedTest.Quorum.class, LockedTest.Orders.class},
         webEnvironment = SpringBootTest.WebEnvironment.NONE,
         properties = {"tenant=acme", "wait=50ms", "quorate.operation-timeout=2s"})
-@AutoConfigureQuorate
+@ImportAutoConfiguration(QuorateAutoConfiguration.class)
+@DirtiesContext(classMode = DirtiesContext.ClassMode.AFTER_EACH_TEST_METHOD)
 final class LockedTest {
+
+    static class Quorum {
+
+        @Bean
+        TestEnsemble ensemble() {
+            return TestEnsemble.start(3);
+        }
+
+        @Bean
+        Backend backend(TestEnsemble quorum) {
+            return quorum.ensemble().backend();
+        }
+    }
 
     record Order(@Nullable Object id) {}
 
@@ -105,8 +122,8 @@ final class LockedTest {
     }
 
     @Test
-    void silentBackendIsNotABusyLock(Faults faults) {
-        faults.cut(quorate);
+    void silentBackendIsNotABusyLock(@Autowired TestEnsemble quorum) {
+        quorum.faults().cut(quorate);
         assertThatThrownBy(() -> orders.pay(new Order(42), Assertions::fail))
                 .isInstanceOf(TimeoutExceededException.class);
     }

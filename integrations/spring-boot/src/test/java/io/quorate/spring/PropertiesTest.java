@@ -28,6 +28,8 @@ final class PropertiesTest {
         ROW.matcher(Files.readString(GUIDE) + Files.readString(GUIDE.resolveSibling("spring-cloud.md")))
                 .results()
                 .forEach(row -> documented.put(row.group(1), String.valueOf(row.group(2))));
+        // The tests of quorate-spring-cloud check its properties.
+        documented.keySet().removeIf(name -> name.matches("(quorate\\.discovery|spring\\.cloud)\\..*"));
         Map<String, String> described = described();
         // The page about operations has the other settings of a member.
         described.keySet().removeIf(name -> name.startsWith(MEMBER) && !documented.containsKey(name));

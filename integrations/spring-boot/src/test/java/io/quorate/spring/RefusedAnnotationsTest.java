@@ -23,7 +23,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -68,37 +67,6 @@ final class RefusedAnnotationsTest {
     static class FinalMethod {
         @LeaderOnly("a")
         final void run() {}
-    }
-
-    abstract static class Template<T> {
-        void runAll(T value) {
-            run(value);
-        }
-
-        abstract void run(T value);
-    }
-
-    @Refused("bypasses the proxy")
-    static class GenericTemplate extends Template<String> {
-        @Override
-        @Locked("a")
-        void run(String value) {}
-    }
-
-    interface Repeating {
-        default void twice() {
-            once();
-            once();
-        }
-
-        void once();
-    }
-
-    @Refused("bypasses the proxy")
-    static class DefaultCaller implements Repeating {
-        @Override
-        @Locked("a")
-        public void once() {}
     }
 
     @Refused("the cache would keep")
@@ -215,26 +183,6 @@ final class RefusedAnnotationsTest {
     static class WrongLease {
         @Locked("a")
         void run(Leadership term) {}
-    }
-
-    @Refused("'this' in [all]")
-    static class SelfCall {
-        @Locked("a")
-        void run() {}
-
-        void all() {
-            run();
-        }
-    }
-
-    @Refused("'this' in [all]")
-    static class SelfReference {
-        @LeaderOnly("a")
-        void run() {}
-
-        Runnable all() {
-            return this::run;
-        }
     }
 
     @Refused("scope 'prototype'")
@@ -408,10 +356,6 @@ final class RefusedAnnotationsTest {
         @Override
         public void save(String value, Runnable work) {
             work.run();
-        }
-
-        void saveThrough(ObjectProvider<LazyStore> self) {
-            self.getObject().save("x", () -> {});
         }
     }
 

@@ -13,7 +13,6 @@ import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
 import io.quorate.leader.Leadership;
 import io.quorate.lease.LockLease;
-import io.quorate.spring.testing.AutoConfigureQuorate;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,6 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.actuate.scheduling.ScheduledTasksEndpoint;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -32,13 +32,15 @@ import org.springframework.context.event.EventListener;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.config.ScheduledTaskHolder;
+import org.springframework.test.annotation.DirtiesContext;
 
 /** The options and the monitoring of jobs, and the term of leader-only methods. */
 @SpringBootTest(
         classes = {ScheduledWorkTest.Application.class, ScheduledWorkTest.Work.class},
         webEnvironment = SpringBootTest.WebEnvironment.NONE,
-        properties = "tenant=acme")
-@AutoConfigureQuorate
+        properties = {"tenant=acme", "quorate.uri=embedded:"})
+@ImportAutoConfiguration(QuorateAutoConfiguration.class)
+@DirtiesContext
 final class ScheduledWorkTest {
 
     private static final Instant DUE = Instant.parse("2100-01-01T00:00:00Z");

@@ -28,6 +28,7 @@ final class GuideTest {
             "integrations",
             "tools",
             "testing/junit/src/test",
+            "testing/spring/src/test",
             "testing/system/src/test/java/io/quorate/port");
 
     private static final Set<String> SHELL_PAGES = Set.of("backup.md", "command-line.md", "kubernetes.md");

@@ -60,8 +60,11 @@ public final class CircuitBreakers {
         return get(name, null);
     }
 
-    /** Returns a breaker. It stays in the first group that a caller names. */
-    CircuitBreaker get(String name, @Nullable String group) {
+    /**
+     * Returns a breaker as {@link #get(String)} does. It inherits the settings of a group, but has its own state. It
+     * stays in the first group that a caller names.
+     */
+    public CircuitBreaker get(String name, @Nullable String group) {
         Known known = byName.get(requireNonNull(name, "name"));
         return known != null && (group == null || known.group() != null) ? known.breaker() : add(name, group);
     }
@@ -103,13 +106,21 @@ public final class CircuitBreakers {
         known.breaker().reconfigure(options.build());
     }
 
-    synchronized void customizeAll(Function<String, CircuitBreakerOptions> options) {
-        defaults = options;
+    /**
+     * Sets the options, by the name of a breaker, to which all other settings apply. The function runs again whenever
+     * settings change.
+     */
+    public synchronized void customizeAll(Function<String, CircuitBreakerOptions> options) {
+        defaults = requireNonNull(options, "options");
         byName.forEach(this::configure);
     }
 
-    synchronized void customize(String name, Consumer<CircuitBreakerOptions.Builder> customizer) {
-        customizers.merge(name, customizer, Consumer::andThen);
+    /**
+     * Changes options of a breaker or a group. Its own properties take precedence. The customizer runs again whenever
+     * settings change.
+     */
+    public synchronized void customize(String name, Consumer<CircuitBreakerOptions.Builder> customizer) {
+        customizers.merge(requireNonNull(name, "name"), customizer, Consumer::andThen);
         byName.forEach(this::configure);
     }
 

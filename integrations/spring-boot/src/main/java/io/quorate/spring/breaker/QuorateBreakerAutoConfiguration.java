@@ -2,15 +2,11 @@ package io.quorate.spring.breaker;
 
 import io.quorate.Quorate;
 import io.quorate.spring.QuorateAutoConfiguration;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.cloud.client.circuitbreaker.CircuitBreakerFactory;
-import org.springframework.cloud.client.circuitbreaker.Customizer;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
@@ -18,18 +14,8 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 
-/**
- * Creates {@link CircuitBreakers}. With Spring Cloud, also creates a circuit breaker factory unless the application has
- * another one.
- */
-@AutoConfiguration(
-        after = QuorateAutoConfiguration.class,
-        afterName = {
-            "org.springframework.cloud.circuitbreaker.resilience4j.Resilience4JAutoConfiguration",
-            "org.springframework.cloud.circuitbreaker.retry.FrameworkRetryAutoConfiguration",
-            "org.springframework.cloud.circuitbreaker.springretry.SpringRetryAutoConfiguration"
-        },
-        beforeName = "org.springframework.cloud.openfeign.FeignAutoConfiguration")
+/** Creates {@link CircuitBreakers}. With Spring Cloud Context, its breakers follow a refresh. */
+@AutoConfiguration(after = QuorateAutoConfiguration.class)
 @ConditionalOnProperty(name = "quorate.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(BreakerProperties.class)
 public final class QuorateBreakerAutoConfiguration {
@@ -46,22 +32,6 @@ public final class QuorateBreakerAutoConfiguration {
     @Bean
     SmartInitializingSingleton quorateNamedBreakers(CircuitBreakers breakers) {
         return breakers::startNamed;
-    }
-
-    @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(CircuitBreakerFactory.class)
-    @ConditionalOnProperty(name = "spring.cloud.circuitbreaker.quorate.enabled", matchIfMissing = true)
-    static class FactoryConfiguration {
-
-        @Bean
-        @Lazy(false)
-        @ConditionalOnMissingBean(CircuitBreakerFactory.class)
-        QuorateCircuitBreakerFactory quorateCircuitBreakerFactory(
-                CircuitBreakers breakers, ObjectProvider<Customizer<QuorateCircuitBreakerFactory>> customizers) {
-            QuorateCircuitBreakerFactory factory = new QuorateCircuitBreakerFactory(breakers);
-            customizers.orderedStream().forEach(customizer -> customizer.customize(factory));
-            return factory;
-        }
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -1,4 +1,4 @@
-/** Circuit breakers that properties configure, and Spring Cloud's circuit breaker factory on them. */
+/** Circuit breakers that properties configure. */
 @NullMarked
 package io.quorate.spring.breaker;
 

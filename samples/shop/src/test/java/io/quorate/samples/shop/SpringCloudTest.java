@@ -18,7 +18,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.web.client.RestClient;
 
-/** Runs two instances with real web servers in this process. The gate repeats it on the oldest Spring Boot. */
+/** Runs two instances with real web servers in this process. The full tier repeats it on the oldest Spring Boot. */
 final class SpringCloudTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -1,0 +1,5 @@
+/** Tests of circuit breakers and service discovery in Spring Cloud. */
+@NullMarked
+package io.quorate.spring.cloud;
+
+import org.jspecify.annotations.NullMarked;
