@@ -75,6 +75,8 @@
     <test.oneVersion>true</test.oneVersion>
     <!-- If true, the tests of a class with @Execution(CONCURRENT) run at the same time, so that their waits overlap. -->
     <test.parallel>false</test.parallel>
+    <!-- With -am, Maven also looks for the test that -Dtest names in modules that lack it. -->
+    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <!-- The output of each test class goes to target/surefire-reports. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- The tag of the contract tests that this module's backends cannot run, and would skip. -->
@@ -604,6 +606,75 @@
       </modules>
     </profile>
     <profile>
+      <!-- -Dprevious.release=0.1.0 compares the stable API with that release. See docs/releasing.md. -->
+      <id>compatible</id>
+      <activation>
+        <property>
+          <name>previous.release</name>
+        </property>
+        <file>
+          <exists>${basedir}/api.txt</exists>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>com.github.siom79.japicmp</groupId>
+            <artifactId>japicmp-maven-plugin</artifactId>
+            <version>0.26.1</version>
+            <configuration>
+              <oldVersion>
+                <dependency>
+                  <groupId>${project.groupId}</groupId>
+                  <artifactId>${project.artifactId}</artifactId>
+                  <version>${previous.release}</version>
+                </dependency>
+              </oldVersion>
+              <parameter>
+                <onlyModified>true</onlyModified>
+                <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+                <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+                <excludes>
+                  <exclude>@io.quorate.Incubating</exclude>
+                  <exclude>@io.quorate.ForAuthors</exclude>
+                  <exclude>io.quorate.cli</exclude>
+                  <exclude>io.quorate.client</exclude>
+                  <exclude>io.quorate.internal</exclude>
+                  <exclude>io.quorate.backup.internal</exclude>
+                  <exclude>io.quorate.config.internal</exclude>
+                  <exclude>io.quorate.queue.internal</exclude>
+                  <exclude>io.quorate.embedded.log</exclude>
+                  <exclude>io.quorate.embedded.member</exclude>
+                  <exclude>io.quorate.embedded.session</exclude>
+                  <exclude>io.quorate.embedded.transport</exclude>
+                  <exclude>io.quorate.embedded.tree</exclude>
+                  <exclude>io.quorate.embedded.zab</exclude>
+                  <exclude>io.quorate.embedded.zookeeper</exclude>
+                </excludes>
+                <!-- A minor release may add methods to the interfaces that Quorate implements. -->
+                <overrideCompatibilityChangeParameters>
+                  <overrideCompatibilityChangeParameter>
+                    <compatibilityChange>METHOD_ADDED_TO_INTERFACE</compatibilityChange>
+                    <binaryCompatible>true</binaryCompatible>
+                    <sourceCompatible>true</sourceCompatible>
+                    <semanticVersionLevel>MINOR</semanticVersionLevel>
+                  </overrideCompatibilityChangeParameter>
+                </overrideCompatibilityChangeParameters>
+              </parameter>
+            </configuration>
+            <executions>
+              <execution>
+                <id>stable-api</id>
+                <goals>
+                  <goal>cmp</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- .ci/release names the key. -->
       <id>signed</id>
       <activation>
@@ -677,7 +748,7 @@
         <skipTests>true</skipTests>
         <failIfNoTests>true</failIfNoTests>
         <test.excluded />
-        <surefire.excludes>**/*$*,**/ArchitectureTest.java,**/PropertiesTest.java</surefire.excludes>
+        <surefire.excludes>**/*$*,**/ApiTest.java,**/ArchitectureTest.java,**/PropertiesTest.java</surefire.excludes>
         <surefire.reportNameSuffix>other-spring-boot</surefire.reportNameSuffix>
       </properties>
       <build>

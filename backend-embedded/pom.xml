@@ -47,7 +47,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- Some of these tests calculate all the time, and some wait for timeouts in real time. -->
-          <forkCount>4</forkCount>
+          <forkCount>2</forkCount>
           <!-- Simulations and processes come first that way, which take longest. -->
           <runOrder>reversealphabetical</runOrder>
         </configuration>

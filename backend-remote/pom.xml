@@ -65,7 +65,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- Most of the time these tests wait for ZooKeeper's client, which pauses at random before it comes back. -->
-          <forkCount>6</forkCount>
+          <forkCount>3</forkCount>
           <!-- The longest class comes among the first that way. -->
           <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>

@@ -8,8 +8,8 @@ const base = process.env.QUORATE_SITE_BASE ?? '/'
 const sources = sourcePages(base)
 
 const javadoc = [
-  'recipes', 'backend-postgres', 'backend-embedded', 'backend-remote', 'spring-boot-starter', 'testing', 'micrometer',
-  'shedlock', 'spring-integration', 'inspector', 'contracts',
+  'recipes', 'backend-postgres', 'backend-embedded', 'backend-remote', 'spring-boot-starter', 'spring-cloud', 'testing',
+  'spring-boot-test', 'micrometer', 'shedlock', 'spring-integration', 'inspector', 'backend-kit',
 ].map((name) => ({ text: name, link: `/javadoc/quorate-${name}/index.html`, target: '_self' }))
 
 /** Returns the headings and lists of the first page, so that the site and the repository have the same contents. */

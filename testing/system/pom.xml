@@ -61,7 +61,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- Most of the time these tests wait for ZooKeeper's client, which pauses at random before it comes back. -->
-          <forkCount>4</forkCount>
+          <forkCount>2</forkCount>
         </configuration>
       </plugin>
       <plugin>

@@ -5,16 +5,17 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.backup.BackupOptions;
 import io.quorate.backup.BackupSummary;
-import io.quorate.backup.Backups;
 import io.quorate.backup.DamagedBackupException;
 import io.quorate.backup.RestoreResult;
 import io.quorate.backup.TransferRefusedException;
+import io.quorate.backup.internal.Backups;
 import io.quorate.barrier.DistributedBarrier;
 import io.quorate.barrier.DistributedCountDownLatch;
 import io.quorate.breaker.BreakerSnapshot;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.client.AdminRequests;
 import io.quorate.config.ConfigPublisher;
+import io.quorate.config.internal.PortableConfig;
 import io.quorate.discovery.ServiceRegistration;
 import io.quorate.discovery.ServiceSnapshot;
 import io.quorate.group.GroupSnapshot;
@@ -31,6 +32,7 @@ import io.quorate.lock.DistributedReadWriteLock;
 import io.quorate.lock.DistributedSemaphore;
 import io.quorate.queue.TaskQueue;
 import io.quorate.queue.TaskQueueSnapshot;
+import io.quorate.queue.internal.StoredTask;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.shard.ShardMap;
 import io.quorate.shard.ShardOwner;
@@ -77,15 +79,20 @@ public final class Admin {
         GROUP,
         /** See {@link Quorate#scheduledJob}. */
         JOB,
-        /** See {@link Quorate#shardOwner}. */
+        /** See {@link ShardOwner}. */
+        @Incubating
         SHARDS,
-        /** See {@link Quorate#registerService}. */
+        /** See {@link ServiceRegistration}. */
+        @Incubating
         SERVICE,
-        /** See {@link Quorate#taskQueue}. */
+        /** See {@link TaskQueue}. */
+        @Incubating
         TASK_QUEUE,
-        /** See {@link Quorate#countDownLatch}. */
+        /** See {@link DistributedCountDownLatch}. */
+        @Incubating
         LATCH,
-        /** See {@link Quorate#barrier}. */
+        /** See {@link DistributedBarrier}. */
+        @Incubating
         BARRIER,
         /** See {@link Quorate#atomicLong}. */
         ATOMIC_LONG,
@@ -225,7 +232,7 @@ public final class Admin {
      * @throws SessionClosedException if the client is closed
      */
     public Watcher<SortedMap<String, QueueView>> watchQueues(Kind kind) {
-        context.ensureOpen();
+        context.ensureNotClosing();
         return switch (kind) {
             case LOCK -> DistributedLock.watchAll(context);
             case READ_WRITE_LOCK -> DistributedReadWriteLock.watchAll(context);
@@ -270,6 +277,7 @@ public final class Admin {
      *
      * @throws SessionClosedException if the client is closed
      */
+    @Incubating
     public Watcher<SortedMap<String, TaskQueueSnapshot>> watchTaskQueues() {
         return TaskQueue.watchAll(context);
     }
@@ -279,6 +287,7 @@ public final class Admin {
      *
      * @throws SessionClosedException if the client is closed
      */
+    @Incubating
     public Watcher<SortedMap<String, ServiceSnapshot>> watchServices() {
         return ServiceRegistration.watchAll(context);
     }
@@ -288,6 +297,7 @@ public final class Admin {
      *
      * @throws SessionClosedException if the client is closed
      */
+    @Incubating
     public Watcher<SortedMap<String, ShardMap>> watchShards() {
         return ShardOwner.watchAll(context);
     }
@@ -405,7 +415,7 @@ public final class Admin {
     }
 
     private Backups backups() {
-        context.ensureOpen();
+        context.ensureNotClosing();
         List<Key> queueRoots = List.of(
                 DistributedLock.ROOT,
                 DistributedReadWriteLock.ROOT,
@@ -414,7 +424,7 @@ public final class Admin {
                 Membership.ROOT,
                 ScheduledJob.QUEUES);
         Backups.Recipes recipes = new Backups.Recipes(
-                queueRoots, entry -> TaskQueue.portableValue(entry).or(() -> ConfigPublisher.portableValue(entry)));
+                queueRoots, entry -> StoredTask.portableValue(entry).or(() -> PortableConfig.portableValue(entry)));
         return new Backups(context, requests.backend(), requests.sessionOptions(), recipes);
     }
 }

@@ -48,6 +48,7 @@ public final class CommitFailedException extends QuorateException {
     }
 
     /** Creates the exception for a guard that does not hold. */
+    @ForAuthors
     public static CommitFailedException guardFailed(int index, Guard guard) {
         return new CommitFailedException(
                 Reason.GUARD_FAILED, index, guard.key(), "guard " + index + " does not hold: " + explain(guard));
@@ -66,16 +67,19 @@ public final class CommitFailedException extends QuorateException {
     }
 
     /** Creates the exception for an operation that creates an existing entry. */
+    @ForAuthors
     public static CommitFailedException keyExists(int index, Key key) {
         return failed(Reason.KEY_EXISTS, index, key, "creates " + key + ", which exists already");
     }
 
     /** Creates the exception for an operation that needs an entry that does not exist. */
+    @ForAuthors
     public static CommitFailedException noSuchKey(int index, Key key) {
         return failed(Reason.NO_SUCH_KEY, index, key, "needs " + key + ", which does not exist");
     }
 
     /** Creates the exception for an operation that expects an entry at another revision. */
+    @ForAuthors
     public static CommitFailedException unexpectedRevision(int index, Key key, long expectedRevision) {
         return failed(
                 Reason.UNEXPECTED_REVISION,
@@ -86,11 +90,13 @@ public final class CommitFailedException extends QuorateException {
     }
 
     /** Creates the exception for an operation that deletes an entry with children. */
+    @ForAuthors
     public static CommitFailedException hasChildren(int index, Key key) {
         return failed(Reason.HAS_CHILDREN, index, key, "deletes " + key + ", which has children; delete them first");
     }
 
     /** Creates the exception for an operation that creates an entry below a session-owned one. */
+    @ForAuthors
     public static CommitFailedException parentIsOwned(int index, Key key) {
         return failed(
                 Reason.PARENT_IS_OWNED,
@@ -104,6 +110,7 @@ public final class CommitFailedException extends QuorateException {
      *
      * @param entry the name of the entry, which need not be a valid segment of a key
      */
+    @ForAuthors
     public static CommitFailedException foreignEntry(int index, Key queue, String entry) {
         return new CommitFailedException(
                 Reason.FOREIGN_ENTRY,

@@ -72,6 +72,7 @@ public sealed interface Guard {
     }
 
     /** Returns the guards that this one consists of, which is itself unless it is an {@link AllOf}. */
+    @ForAuthors
     default Stream<Guard> flattened() {
         return this instanceof AllOf all ? all.parts().stream().flatMap(Guard::flattened) : Stream.of(this);
     }

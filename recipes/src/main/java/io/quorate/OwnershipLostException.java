@@ -28,6 +28,7 @@ public final class OwnershipLostException extends QuorateException {
     }
 
     /** Creates the exception for an ownership that is held still, but proven for less time than was asked for. */
+    @ForAuthors
     public static OwnershipLostException provenTooShortly(
             String what, long token, Duration remaining, Duration atLeast) {
         return new OwnershipLostException(
@@ -37,6 +38,7 @@ public final class OwnershipLostException extends QuorateException {
     }
 
     /** Creates the exception for a token that a resource refuses, because a later holder has used the resource. */
+    @ForAuthors
     public static OwnershipLostException stale(long token, long highest) {
         return new OwnershipLostException(
                 "token " + token + " is stale: a holder with token " + highest

@@ -2,14 +2,10 @@ package io.quorate;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.barrier.DistributedBarrier;
-import io.quorate.barrier.DistributedCountDownLatch;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.client.ClientLifecycle;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigWatcher;
-import io.quorate.discovery.Endpoint;
-import io.quorate.discovery.ServiceBalancer;
 import io.quorate.discovery.ServiceRegistration;
 import io.quorate.group.GroupSnapshot;
 import io.quorate.group.Membership;
@@ -28,17 +24,13 @@ import io.quorate.lease.LockLease;
 import io.quorate.lock.DistributedLock;
 import io.quorate.lock.DistributedReadWriteLock;
 import io.quorate.lock.DistributedSemaphore;
-import io.quorate.queue.TaskQueue;
+import io.quorate.recipe.CachingWatcher;
 import io.quorate.recipe.Projection;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeHost;
-import io.quorate.shard.Shard;
-import io.quorate.shard.ShardMap;
-import io.quorate.shard.ShardOwner;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Backends;
 import io.quorate.spi.Read;
-import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.value.AtomicValue;
 import io.quorate.value.DistributedAtomicLong;
@@ -55,7 +47,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * A client of a backend: the one entry point to all recipes.
+ * A client of a backend: the entry point to the recipes.
  *
  * <p>A client has one session at a time, and its leases end with that session. After the session has expired, the next
  * operation opens a new one. The old leases do not come back. Safe for use by many threads; an application needs one.
@@ -65,8 +57,9 @@ import java.util.concurrent.Executor;
  * it breaks the grammar of keys. Locks, read-write locks and semaphores are the exception: their name is any text that
  * is not empty.
  *
- * <p>Each recipe has one method here, with default settings. For other settings, use the builder of its interface, as
- * in {@code DistributedLock.builder("orders").suspensionPolicy(policy).build(quorate)}.
+ * <p>Each stable recipe has one method here, with default settings. For other settings, use the builder of its
+ * interface, as in {@code DistributedLock.builder("orders").suspensionPolicy(policy).build(quorate)}. Shards, task
+ * queues, service discovery, latches and barriers are incubating, and have only their own builders and factory methods.
  *
  * <p>{@link #close()} releases all that is held, once the tasks of elections, jobs and shards have ended. From then on,
  * each method of the client or of a recipe that begins work throws {@link SessionClosedException}, or fails its future
@@ -114,6 +107,7 @@ public final class Quorate implements RecipeHost, AutoCloseable {
 
     /** Returns the services of this client for recipes. You need them only to write a recipe of your own. */
     @Override
+    @ForAuthors
     public RecipeContext context() {
         return context;
     }
@@ -236,80 +230,6 @@ public final class Quorate implements RecipeHost, AutoCloseable {
     }
 
     /**
-     * Returns an owner that serves a share of the shards of a service, once it is started. Every instance of the
-     * service has one. {@link ShardOwner#builder} has further settings.
-     *
-     * @param shards the number of shards, 1 to {@value ShardOwner#MAX_SHARDS}. All running instances must have the same
-     * @param task serves one shard, see {@link ShardOwner.Builder#task}
-     * @throws IllegalArgumentException if the number of shards is out of its range
-     * @throws SessionClosedException if this client is closed
-     */
-    public ShardOwner shardOwner(String name, int shards, LeaseTask<? super Shard> task) {
-        return ShardOwner.builder(name, shards).task(task).build(this);
-    }
-
-    /**
-     * Watches which instance owns which shard of a service, for callers of that service. The watcher begins at once,
-     * see {@link Watcher}.
-     *
-     * @throws SessionClosedException if this client is closed
-     */
-    public Watcher<ShardMap> watchShards(String name) {
-        return ShardOwner.watch(this, name);
-    }
-
-    /**
-     * Returns the task queue of the given name, with the defaults of {@link TaskQueue#builder}. It holds at most a
-     * thousand tasks. <b>This is not a message queue</b>, see {@link TaskQueue}.
-     */
-    public TaskQueue taskQueue(String name) {
-        return TaskQueue.builder(name).build(this);
-    }
-
-    /**
-     * Registers this instance in a service until the registration or the client is closed. Call it once the server
-     * accepts connections. Returns at once. {@link ServiceRegistration#builder} has further settings.
-     *
-     * @param endpoint the address at which callers reach this instance
-     * @throws SessionClosedException if this client is closed
-     */
-    public ServiceRegistration registerService(String name, Endpoint endpoint) {
-        return ServiceRegistration.builder(name, endpoint).start(this);
-    }
-
-    /**
-     * Watches a service, to divide calls among its instances. The balancer begins at once;
-     * {@link ServiceBalancer#await(java.time.Duration) await} the first instances at the start. A client needs one for
-     * each service that it calls. {@link ServiceBalancer#builder} has further settings.
-     *
-     * @throws SessionClosedException if this client is closed
-     */
-    public ServiceBalancer watchService(String name) {
-        return ServiceBalancer.builder(name).start(this);
-    }
-
-    /**
-     * Returns the latch of the given name, which all clients on the same backend and namespace share.
-     *
-     * @param parts how many parts open it, 1 to {@value DistributedCountDownLatch#MAX_PARTS}; the same for all clients
-     * @throws IllegalArgumentException if the number of parts is out of its range
-     */
-    public DistributedCountDownLatch countDownLatch(String name, int parts) {
-        return DistributedCountDownLatch.of(this, name, parts);
-    }
-
-    /**
-     * Returns the barrier of the given name, which all clients on the same backend and namespace share.
-     *
-     * @param parties how many parties enter together, 1 to {@value DistributedBarrier#MAX_PARTIES}; the same for all
-     *     clients
-     * @throws IllegalArgumentException if the number of parties is out of its range
-     */
-    public DistributedBarrier barrier(String name, int parties) {
-        return DistributedBarrier.of(this, name, parties);
-    }
-
-    /**
      * Returns the number of the given name, which all clients on the same backend and namespace share. It is 0 at
      * first.
      */
@@ -400,15 +320,7 @@ public final class Quorate implements RecipeHost, AutoCloseable {
      * @throws SessionClosedException if this client is closed
      */
     public Watcher<SortedMap<Key, Entry>> watch(Key key) {
-        return context.watch("entries below", key.toString(), key, Projection.entries());
-    }
-
-    /**
-     * Returns the session of this client, or opens a new one if the last has expired. The future must not be cancelled;
-     * what depends on it runs on the event loop.
-     */
-    public CompletableFuture<Session> session() {
-        return context.session();
+        return CachingWatcher.start(context, "entries below", key.toString(), key, Projection.entries());
     }
 
     /**

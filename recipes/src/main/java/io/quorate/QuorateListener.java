@@ -31,6 +31,7 @@ public interface QuorateListener {
         }
 
         /** Returns the part of a recipe's name before its first slash: {@code orders} for {@code orders/42}. */
+        @ForAuthors
         static String familyOf(String name) {
             int start = name.startsWith("/") ? 1 : 0;
             int end = name.indexOf('/', start);

@@ -140,7 +140,7 @@ final class ChangeRequests {
     void fail(RuntimeException reason) {
         end = reason;
         for (Pending request = all.poll(); request != null; request = all.poll()) {
-            boolean unused = request.done.completeExceptionally(reason);
+            request.done.completeExceptionally(reason);
         }
     }
 }

@@ -2,6 +2,7 @@ package io.quorate.embedded;
 
 import static io.quorate.internal.Printable.printable;
 
+import io.quorate.ForAuthors;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendProvider;
@@ -26,6 +27,7 @@ import org.slf4j.Logger;
  * {@link DataDirectoryException} as soon as it opens a session; clients that are to share an ensemble share an
  * {@link EmbeddedEnsemble}, and each has {@link EmbeddedEnsemble#backend()}.
  */
+@ForAuthors
 public final class EmbeddedBackendProvider implements BackendProvider {
 
     private static final Logger log = EscapingLogger.of(EmbeddedBackendProvider.class);

@@ -1,6 +1,8 @@
 package io.quorate.embedded;
 
 import io.quorate.BackendUnavailableException;
+import io.quorate.ForAuthors;
+import io.quorate.Incubating;
 import io.quorate.QuorateException;
 import io.quorate.embedded.member.DirectoryDisks;
 import io.quorate.embedded.member.EnsembleDirectory;
@@ -109,9 +111,10 @@ public final class EmbeddedEnsemble implements AutoCloseable {
 
     /**
      * Returns an ensemble in an environment that injects faults; it is not started. For
-     * {@code io.quorate.embedded.testing}only: the type of the argument is not exported.
+     * {@code io.quorate.embedded.testing} only: the type of the argument is not exported.
      */
     @SuppressWarnings("exports")
+    @ForAuthors
     public static EmbeddedEnsemble of(EnsembleOptions config, Environment.Factory surroundings) {
         return new EmbeddedEnsemble(
                 config, config.directory().map(DirectoryDisks::new).orElse(null), surroundings);
@@ -216,11 +219,13 @@ public final class EmbeddedEnsemble implements AutoCloseable {
      * @throws IllegalStateException if the ensemble is closed, or has a port that is not closed
      * @throws UncheckedIOException if a port number is in use
      */
+    @Incubating
     public ZooKeeperPort openZooKeeperPort(int... ports) {
         return openZooKeeperPort(ZooKeeperPortOptions.defaults(), ports);
     }
 
     /** Does the same as {@link #openZooKeeperPort(int...)}, with options. */
+    @Incubating
     public ZooKeeperPort openZooKeeperPort(ZooKeeperPortOptions options, int... ports) {
         host.checkOpen();
         List<Integer> wanted = ports.length == 0

@@ -148,7 +148,7 @@ record EnsembleChanges(
             throw new IllegalStateException(String.valueOf(cause.getMessage()), e);
         } finally {
             // After a timeout or an interrupt, the process asks no more; what the leader has recorded stays.
-            boolean unused = change.cancel(false);
+            change.cancel(false);
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.embedded;
 
 import io.quorate.BackendUnavailableException;
+import io.quorate.Incubating;
 import io.quorate.embedded.member.DirectoryDisks;
 import io.quorate.embedded.member.EnsembleDirectory;
 import io.quorate.embedded.member.Member;
@@ -181,7 +182,7 @@ public final class EnsembleMember implements AutoCloseable {
         try {
             begin();
             // While the directory is being recovered there is nothing else to do.
-            boolean unused = WarmUp.run();
+            WarmUp.run();
             host.awaitStarted(() -> "the directory was not recovered within " + config.startTimeout() + ": " + status()
                     + "; the member is closed. Look at its disk, then create another one");
             return this;
@@ -329,7 +330,7 @@ public final class EnsembleMember implements AutoCloseable {
 
     private boolean openDirectory() {
         try {
-            UUID unused = directory.open();
+            directory.open();
             directory.checkBelongsTo(clusterId(config.cluster()), config.cluster());
             directory.checkHoldsOnly(config.id());
             addresses.generation().set(directory.generation());
@@ -571,6 +572,7 @@ public final class EnsembleMember implements AutoCloseable {
      * {@link MemberOptions#zooKeeperPort()} or {@link MemberOptions#zooKeeperTlsAddress()} is set and the member is
      * started.
      */
+    @Incubating
     public Optional<String> zooKeeperAddress() {
         PortServer clients = zooKeeperPort;
         return clients == null ? Optional.empty() : Optional.of(ZooKeeperPort.connectString(clients.addresses()));

@@ -359,7 +359,7 @@ final class Host implements ServedEnsemble {
     }
 
     private void run(Runnable task) {
-        boolean unused = onLoop(() -> {
+        onLoop(() -> {
             task.run();
             return true;
         });
@@ -488,7 +488,7 @@ final class Host implements ServedEnsemble {
 
     /** Pauses a member of an ensemble in this process, as if its process got no time, or resumes it. */
     void setPaused(int id, boolean value) {
-        MemberSlot unused = slot(id);
+        slot(id);
         run(() -> {
             if (value) {
                 paused.putIfAbsent(id, new ArrayList<>());
@@ -547,7 +547,7 @@ final class Host implements ServedEnsemble {
         if (!closed.compareAndSet(false, true)) {
             return false;
         }
-        boolean unused = supervisor.started.completeExceptionally(reason);
+        supervisor.started.completeExceptionally(reason);
         return true;
     }
 

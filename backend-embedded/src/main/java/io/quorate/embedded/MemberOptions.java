@@ -2,6 +2,7 @@ package io.quorate.embedded;
 
 import static io.quorate.embedded.EnsembleOptions.check;
 
+import io.quorate.Incubating;
 import io.quorate.embedded.transport.PeerAddress;
 import io.quorate.embedded.zab.ZabConfig;
 import java.io.IOException;
@@ -84,7 +85,7 @@ public final class MemberOptions {
         zooKeeperPort.ifPresent(port ->
                 check(port >= 0 && port <= MAX_PORT, "zooKeeperPort must be 0 to " + MAX_PORT + ", not " + port));
         zooKeeperTlsAddress.ifPresent(address -> {
-            PeerAddress unused = PeerAddress.parse(address);
+            PeerAddress.parse(address);
             check(
                     security instanceof MemberSecurity.MutualTls,
                     "ZooKeeper clients of other machines need TLS: configure certificates for the member, which are tls.certificate and"
@@ -167,16 +168,19 @@ public final class MemberOptions {
     }
 
     /** Returns the value of {@link Builder#zooKeeperPort}. */
+    @Incubating
     public OptionalInt zooKeeperPort() {
         return zooKeeperPort;
     }
 
     /** Returns the value of {@link Builder#zooKeeperTlsAddress}. */
+    @Incubating
     public Optional<String> zooKeeperTlsAddress() {
         return zooKeeperTlsAddress;
     }
 
     /** Returns the value of {@link Builder#zooKeeperOptions}. */
+    @Incubating
     public ZooKeeperPortOptions zooKeeperOptions() {
         return zooKeeperOptions;
     }
@@ -404,6 +408,7 @@ public final class MemberOptions {
          * any that is free if it is 0. By default it does not. A client names the ports of all members that it can
          * reach, and keeps its session when one of them fails.
          */
+        @Incubating
         public Builder zooKeeperPort(int value) {
             this.zooKeeperPort = OptionalInt.of(value);
             return this;
@@ -414,12 +419,14 @@ public final class MemberOptions {
          * as {@code 0.0.0.0:2281}. It needs {@link MemberSecurity.MutualTls}: the member shows its own certificate, and
          * a client has to show one of the same authorities.
          */
+        @Incubating
         public Builder zooKeeperTlsAddress(String value) {
             this.zooKeeperTlsAddress = Optional.of(value);
             return this;
         }
 
         /** Sets the options of the port that {@link #zooKeeperPort} or {@link #zooKeeperTlsAddress} opens. */
+        @Incubating
         public Builder zooKeeperOptions(ZooKeeperPortOptions value) {
             this.zooKeeperOptions = value;
             return this;

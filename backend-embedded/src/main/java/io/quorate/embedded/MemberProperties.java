@@ -7,8 +7,8 @@ import io.quorate.Bytes;
 import io.quorate.embedded.transport.OwnerOnly;
 import io.quorate.embedded.transport.PeerAddress;
 import io.quorate.embedded.zab.ZabConfig;
-import io.quorate.internal.Durations;
 import io.quorate.internal.PlainText;
+import io.quorate.spi.kit.Bounds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -129,7 +129,7 @@ final class MemberProperties {
     private void readPortOption(String key, Function<String, ZooKeeperPortOptions.Builder> option) {
         settings.optional(key).ifPresent(value -> {
             try {
-                ZooKeeperPortOptions unused = option.apply(value).build();
+                option.apply(value).build();
             } catch (NumberFormatException e) {
                 throw settings.refused(key, "must be a whole number, not \"" + value + "\"");
             } catch (IllegalArgumentException e) {
@@ -172,7 +172,7 @@ final class MemberProperties {
                 hasIdentity ? Optional.of(settings.required("tls.identity")) : Optional.empty(),
                 settings.time(
                                 "observer.timeout",
-                                time -> Durations.requireBetween(
+                                time -> Bounds.requireBetween(
                                         "timeout", time, Duration.ofSeconds(1), Duration.ofDays(1)))
                         .orElse(OBSERVER_TIMEOUT));
     }

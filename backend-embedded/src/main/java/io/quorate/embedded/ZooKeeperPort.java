@@ -1,5 +1,6 @@
 package io.quorate.embedded;
 
+import io.quorate.Incubating;
 import io.quorate.embedded.transport.PeerAddress;
 import io.quorate.embedded.zookeeper.PortServer;
 import java.net.InetSocketAddress;
@@ -24,6 +25,7 @@ import java.util.stream.Collectors;
  * is stopped and started again. Access lists bind the clients of the port, but not the other clients of this ensemble.
  * {@link ZooKeeperPortOptions} can confine the clients of the port to a part of the tree.
  */
+@Incubating
 public final class ZooKeeperPort implements AutoCloseable {
 
     private final PortServer server;

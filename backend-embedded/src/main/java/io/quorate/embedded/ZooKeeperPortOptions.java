@@ -3,6 +3,7 @@ package io.quorate.embedded;
 import static io.quorate.embedded.EnsembleOptions.check;
 import static io.quorate.internal.Printable.printable;
 
+import io.quorate.Incubating;
 import io.quorate.embedded.member.RemovalDelays;
 import io.quorate.embedded.zookeeper.PortAccess;
 import io.quorate.embedded.zookeeper.PortSettings;
@@ -20,6 +21,7 @@ import javax.security.auth.x500.X500Principal;
  *
  * <p>Immutable; made by a {@linkplain #builder builder}.
  */
+@Incubating
 public final class ZooKeeperPortOptions {
 
     private static final int MIN_REQUEST_BYTES = 64;

@@ -52,7 +52,7 @@ final class CompetingClientsTest {
             EmbeddedEnsemble ensemble, int client, List<Integer> holders, CyclicBarrier begin, AtomicBoolean over) {
         try (Quorate quorate = Quorate.open(ensemble.backend())) {
             DistributedLock lock = quorate.lock("one");
-            int unusedPlace = begin.await();
+            begin.await();
             for (int i = 0; i < GRANTS && !over.get(); i++) {
                 LockLease lease = lock.acquire();
                 holders.add(client);

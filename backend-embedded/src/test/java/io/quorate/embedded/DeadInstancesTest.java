@@ -46,7 +46,7 @@ class DeadInstancesTest {
                     .drainTime(Duration.ZERO)
                     .start(client);
         }
-        payments = client.watchService("payments");
+        payments = ServiceBalancer.builder("payments").start(client);
         payments.await(service -> service.instances().size() == INSTANCES, Duration.ofSeconds(60));
     }
 

@@ -10,6 +10,7 @@ import io.quorate.CommitResult;
 import io.quorate.Key;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.Session;
+import io.quorate.support.Gate;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Disks that fail, stall or fill up under a running ensemble. */
+@Gate
 final class DiskFaultTest {
 
     @TempDir
@@ -236,7 +238,7 @@ final class DiskFaultTest {
     /** Fills the disk of a follower, and returns it once it waits for room. */
     private static int fillAFollower(DurableEnsemble ensemble) {
         // The others are a quorum once they follow: a write needs two of the three only.
-        long unused = ensemble.commonDigest();
+        ensemble.commonDigest();
         int follower = ensemble.follower();
         ensemble.disk(follower).fill();
         ensemble.writeMany(20, 3_000);

@@ -10,7 +10,6 @@ import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.CommitResult;
 import io.quorate.Key;
-import io.quorate.Subscription;
 import io.quorate.embedded.member.EnsembleLoop;
 import io.quorate.embedded.session.ClientSession;
 import io.quorate.embedded.session.Interference;
@@ -171,7 +170,7 @@ class EmbeddedEnsembleTest {
         long id = session.id().value();
         Writers.await(session.commit(Commit.builder().createOwned(KEY, null).build()));
         AtomicBoolean stillThere = new AtomicBoolean();
-        Subscription unused = session.onState(state -> stillThere.set(ensemble.host()
+        session.onState(state -> stillThere.set(ensemble.host()
                 .onLoop(() -> ensemble.host().members().stream()
                         .allMatch(member -> member.state().session(id).isPresent()))));
         session.close();

@@ -39,7 +39,9 @@ final class EmbeddedFixture extends RealTimeFixture {
 
     private final EmbeddedEnsemble ensemble;
     private final int members;
-    private final Key namespace = Key.of("test-" + UUID.randomUUID());
+    /** The name is short, because it counts in the limit of the keys that one session owns. */
+    private final Key namespace = Key.of(Long.toUnsignedString(UUID.randomUUID().getLeastSignificantBits(), 36));
+
     private final List<EmbeddedBackend> backends = new ArrayList<>();
     private final EmbeddedBackend backend;
     private Duration timeout = TIMEOUT;

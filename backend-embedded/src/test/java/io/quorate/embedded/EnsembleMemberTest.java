@@ -22,6 +22,7 @@ import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.SessionState;
+import io.quorate.support.Gate;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -46,6 +47,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members of one ensemble that reach each other over TCP only. */
 @Timeout(180)
+@Gate
 class EnsembleMemberTest {
 
     private static final Key KEY = Key.of("/k");
@@ -72,7 +74,7 @@ class EnsembleMemberTest {
             for (EnsembleMember writer : trio.members()) {
                 Key key = Key.of("/from-" + writer.status().id());
                 try (Session session = session(writer)) {
-                    CommitResult unused = put(session, key, "v");
+                    put(session, key, "v");
                 }
                 for (EnsembleMember reader : trio.members()) {
                     try (Session session = session(reader)) {
@@ -126,15 +128,14 @@ class EnsembleMemberTest {
     void allMembersComeBackWithWhatTheyHad() throws Exception {
         try (MemberTrio trio = new MemberTrio(directory, 3).begin()) {
             try (Session session = session(trio.member(1))) {
-                CommitResult unused = put(session, KEY, "kept");
+                put(session, KEY, "kept");
             }
             for (int id = 1; id <= 3; id++) {
                 trio.stop(id);
             }
             for (int id = 1; id <= 3; id++) {
                 // The flag may stay in the configuration: existing data is never replaced.
-                EnsembleMember unused =
-                        trio.start(trio.config(id).toBuilder().bootstrap(true).build());
+                trio.start(trio.config(id).toBuilder().bootstrap(true).build());
             }
             trio.awaitServing();
             try (Session session = session(trio.member(2))) {
@@ -168,7 +169,7 @@ class EnsembleMemberTest {
             Path at = directory.resolve("b" + bootstrap);
             try (MemberTrio trio = new MemberTrio(at, 3).begin()) {
                 try (Session session = session(trio.member(1))) {
-                    CommitResult unused = put(session, KEY, "kept");
+                    put(session, KEY, "kept");
                 }
                 trio.stop(3);
                 delete(trio.directory(3));
@@ -177,13 +178,13 @@ class EnsembleMemberTest {
                 assertThat(third.awaitServing(MemberTrio.LIMIT)).isTrue();
                 try (Session session = session(third)) {
                     assertThat(get(session, KEY)).isPresent();
-                    CommitResult unused = put(session, Key.of("/more"), "x");
+                    put(session, Key.of("/more"), "x");
                 }
                 // It counts again as soon as its admission was committed without it: then any other one may go.
                 awaitVote(third);
                 trio.stop(1);
                 try (Session session = session(third)) {
-                    CommitResult unused = put(session, Key.of("/with-it"), "x");
+                    put(session, Key.of("/with-it"), "x");
                 }
             }
         }
@@ -197,7 +198,7 @@ class EnsembleMemberTest {
     void oldDiskOfAReplacedMachineMakesNoQuorumAndReportsWhy() throws Exception {
         try (MemberTrio trio = new MemberTrio(directory, 3).begin()) {
             try (Session session = session(trio.member(1))) {
-                CommitResult unused = put(session, KEY, "old");
+                put(session, KEY, "old");
             }
             trio.stop(3);
             Path old = Files.move(trio.directory(3), directory.resolve("old"));
@@ -206,7 +207,7 @@ class EnsembleMemberTest {
             awaitVote(replaced);
             trio.stop(1);
             try (Session session = session(replaced)) {
-                CommitResult unused = put(session, Key.of("/with-the-new-one"), "new");
+                put(session, Key.of("/with-the-new-one"), "new");
             }
             trio.stop(2);
             trio.stop(3);
@@ -234,7 +235,7 @@ class EnsembleMemberTest {
     void memberWithoutBootstrapAndWithoutDataWaitsForThoseThatHaveSome() throws Exception {
         try (MemberTrio trio = new MemberTrio(directory, 3)) {
             for (int id = 1; id <= 3; id++) {
-                EnsembleMember unused = trio.start(id);
+                trio.start(id);
             }
             assertThat(trio.member(1).awaitServing(Duration.ofSeconds(3))).isFalse();
             assertThat(trio.member(1).status().alert())
@@ -342,7 +343,7 @@ class EnsembleMemberTest {
                             .hasValueSatisfying(alert -> assertThat(alert)
                                     .contains("member 3 finds no leader", "connected to []", trio.address(1))
                                     .contains("2 members must run")));
-            EnsembleMember unused = trio.start(1);
+            trio.start(1);
             assertThat(alone.awaitServing(MemberTrio.LIMIT)).isTrue();
             await().atMost(MemberTrio.LIMIT)
                     .untilAsserted(() -> assertThat(alone.status().alert()).isEmpty());
@@ -436,7 +437,7 @@ class EnsembleMemberTest {
                     .build();
             assertThatThrownBy(() -> {
                         try (EnsembleMember member = EnsembleMember.of(permuted)) {
-                            EnsembleMember unused = member.start();
+                            member.start();
                         }
                     })
                     .isInstanceOfSatisfying(
@@ -479,7 +480,7 @@ class EnsembleMemberTest {
     void memberWithoutAQuorumStopsThoughItsSessionsAreOpenAndOthersAreBeingOpened() throws Exception {
         try (MemberTrio trio = new MemberTrio(directory, 3)) {
             for (int id = 1; id <= 3; id++) {
-                EnsembleMember unused = trio.start(trio.config(id).toBuilder()
+                trio.start(trio.config(id).toBuilder()
                         .bootstrap(true)
                         .connectionTimeout(Duration.ofHours(1))
                         .build());
@@ -577,7 +578,7 @@ class EnsembleMemberTest {
                     "closer");
             closer.start();
             try {
-                EnsembleMember unused = member.start();
+                member.start();
             } catch (BackendUnavailableException e) {
                 assertThat(e).hasMessageContaining("was closed while it started");
             }

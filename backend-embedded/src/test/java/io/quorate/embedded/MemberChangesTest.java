@@ -195,7 +195,7 @@ class MemberChangesTest {
     void memberThatWasAwayFindsALeaderThatItDoesNotKnow() throws Exception {
         try (MemberTrio trio = new MemberTrio(directory, 4)) {
             for (int id = 1; id <= 3; id++) {
-                EnsembleMember unused = start(trio, id, 3, true);
+                start(trio, id, 3, true);
             }
             trio.awaitVoting();
             trio.stop(3);
@@ -242,7 +242,7 @@ class MemberChangesTest {
     void impossibleChangesAreRefusedWithAReason() throws Exception {
         try (MemberTrio trio = new MemberTrio(directory, 5)) {
             for (int id = 1; id <= 3; id++) {
-                EnsembleMember unused = start(trio, id, 3, true);
+                start(trio, id, 3, true);
             }
             trio.awaitVoting();
             EnsembleMember first = trio.member(1);

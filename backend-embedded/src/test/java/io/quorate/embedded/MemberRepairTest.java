@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.embedded.session.Environment;
+import io.quorate.support.Gate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +28,7 @@ import org.slf4j.helpers.SubstituteLogger;
  * Mistakes with addresses and configurations are refused, or an operator can undo them. None begins a second cluster.
  */
 @Timeout(180)
+@Gate
 class MemberRepairTest {
 
     private static final Duration LIMIT = MemberTrio.LIMIT;
@@ -48,7 +50,7 @@ class MemberRepairTest {
     }
 
     private static void start(MemberTrio trio, int id, boolean bootstrap, int... named) {
-        EnsembleMember unused = trio.start(options(trio, id, bootstrap, named));
+        trio.start(options(trio, id, bootstrap, named));
     }
 
     private static void begin(MemberTrio trio, int... ids) throws InterruptedException {
@@ -104,7 +106,7 @@ class MemberRepairTest {
             trio.stop(2);
             Map<Integer, String> swapped = Map.of(1, trio.address(2), 2, trio.address(1));
             for (int id = 1; id <= 2; id++) {
-                EnsembleMember unused = trio.start(options(trio, id, false, 1, 2).toBuilder()
+                trio.start(options(trio, id, false, 1, 2).toBuilder()
                         .members(swapped)
                         .build());
             }

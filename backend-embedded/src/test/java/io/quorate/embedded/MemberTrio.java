@@ -70,7 +70,7 @@ final class MemberTrio implements AutoCloseable {
     /** Starts all members of a new cluster, and waits until they serve and vote. */
     MemberTrio begin() throws InterruptedException {
         for (int id : addresses.keySet()) {
-            EnsembleMember unused = start(config(id).toBuilder().bootstrap(true).build());
+            start(config(id).toBuilder().bootstrap(true).build());
         }
         awaitVoting();
         return this;

@@ -13,7 +13,7 @@ import io.quorate.spi.BackendView.Role;
 import io.quorate.support.CertificateAuthority;
 import io.quorate.support.CertificateAuthority.KeyFormat;
 import io.quorate.support.FreePorts;
-import io.quorate.support.Gate;
+import io.quorate.support.Full;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,9 +33,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members that all have the same settings. Each has a loopback address and a certificate of its own. */
-@Gate
 @Timeout(240)
 @EnabledOnOs(OS.LINUX)
+@Full
 final class PodsTest {
 
     private final Path directory;
@@ -71,7 +71,7 @@ final class PodsTest {
 
     private void start(int... ids) throws Exception {
         for (int id : ids) {
-            EnsembleMember unused = pods.start(MemberOptions.from(settings(id, "shop.example")));
+            pods.start(MemberOptions.from(settings(id, "shop.example")));
         }
         await().atMost(LIMIT).untilAsserted(() -> assertThat(pods.members()).allMatch(EnsembleMember::isReady));
     }
@@ -167,7 +167,7 @@ final class PodsTest {
             }
         }
         try (ClusterRecovery recovery = ClusterRecovery.open(pods.directory(survivor))) {
-            long unused = recovery.complete();
+            recovery.complete();
         }
     }
 

@@ -110,11 +110,11 @@ class SlowFollowerTest {
                     session.commit(Commit.builder().update(KEY, Bytes.of(value)).build()));
             most = Math.max(most, networks.get(leader - 1).pendingBytes());
             if (inFlight.size() >= IN_FLIGHT) {
-                CommitResult unused = inFlight.remove().get(60, TimeUnit.SECONDS);
+                inFlight.remove().get(60, TimeUnit.SECONDS);
             }
         }
         for (CompletableFuture<CommitResult> left : inFlight) {
-            CommitResult unused = left.get(60, TimeUnit.SECONDS);
+            left.get(60, TimeUnit.SECONDS);
         }
         return most;
     }

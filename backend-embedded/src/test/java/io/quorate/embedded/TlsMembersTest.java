@@ -16,7 +16,7 @@ import io.quorate.spi.BackendView;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
-import io.quorate.support.Gate;
+import io.quorate.support.Full;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -52,7 +52,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members that know each other by certificates. */
 @Timeout(180)
-@Gate
+@Full
 class TlsMembersTest {
 
     private static final String PASSWORD = "changeit";
@@ -86,7 +86,7 @@ class TlsMembersTest {
 
     private static String make(String name, String subject, int days) throws Exception {
         Path store = certificates.resolve(name + ".p12");
-        String unused = keytool(
+        keytool(
                 store,
                 "-genkeypair",
                 "-keyalg",
@@ -129,7 +129,7 @@ class TlsMembersTest {
     private static Path signed(String name, String authority, String... more) throws Exception {
         Path request = certificates.resolve(name + ".csr");
         if (!Files.exists(request)) {
-            String unused = keytool(certificates.resolve(name + ".p12"), "-certreq", "-file", request.toString());
+            keytool(certificates.resolve(name + ".p12"), "-certreq", "-file", request.toString());
         }
         List<String> arguments = new ArrayList<>(List.of("-gencert", "-infile", request.toString(), "-rfc"));
         arguments.addAll(List.of("-ext", "san=dns:" + name + ".example"));
@@ -211,7 +211,7 @@ class TlsMembersTest {
     void membersWithTheirCertificatesFormAnEnsemble() throws Exception {
         try (MemberTrio trio = new MemberTrio(directory, 3)) {
             for (int id = 1; id <= 3; id++) {
-                EnsembleMember unused = trio.start(secured(trio.config(id), "member-" + id));
+                trio.start(secured(trio.config(id), "member-" + id));
             }
             trio.awaitServing();
             for (EnsembleMember member : trio.members()) {
@@ -227,8 +227,7 @@ class TlsMembersTest {
             for (int id = 1; id <= 3; id++) {
                 String name = "member-" + id;
                 Path key = certificates.resolve(name + ".key");
-                EnsembleMember unused =
-                        trio.start(secured(trio.config(id), tls(signed(name, "authority"), key, trusted)));
+                trio.start(secured(trio.config(id), tls(signed(name, "authority"), key, trusted)));
             }
             trio.awaitServing();
             put(trio.member(2), "/signed");
@@ -246,7 +245,7 @@ class TlsMembersTest {
             Path at = directory.resolve(outsider.getKey());
             try (MemberTrio trio = new MemberTrio(at, 3)) {
                 for (int id = 1; id <= 3; id++) {
-                    EnsembleMember unused = trio.start(secured(trio.config(id), "member-" + id));
+                    trio.start(secured(trio.config(id), "member-" + id));
                 }
                 trio.awaitVoting();
                 trio.stop(3);
@@ -489,7 +488,7 @@ class TlsMembersTest {
         Files.copy(certificates.resolve("stranger.key"), key, StandardCopyOption.COPY_ATTRIBUTES);
         try (MemberTrio trio = new MemberTrio(directory, 3)) {
             for (int id = 1; id <= 2; id++) {
-                EnsembleMember unused = trio.start(secured(trio.config(id), "member-" + id).toBuilder()
+                trio.start(secured(trio.config(id), "member-" + id).toBuilder()
                         .bootstrap(false)
                         .build());
             }
@@ -545,7 +544,7 @@ class TlsMembersTest {
                 Path certificate = directory.resolve(name + ".pem");
                 Files.copy(signed(name, "old-authority", "-validity", Integer.toString(200 + id)), certificate);
                 MemberSecurity security = tls(certificate, certificates.resolve(name + ".key"), trusted);
-                EnsembleMember unused = trio.start(
+                trio.start(
                         secured(trio.config(id), security).toBuilder()
                                 .electionTimeout(QUICK)
                                 .build(),
@@ -596,7 +595,7 @@ class TlsMembersTest {
                 String name = "member-" + id;
                 MemberSecurity security = tls(
                         signed(name, "authority", "-validity", "300"), certificates.resolve(name + ".key"), trusted);
-                EnsembleMember unused = trio.start(secured(trio.config(id), security).toBuilder()
+                trio.start(secured(trio.config(id), security).toBuilder()
                         .bootstrap(false)
                         .electionTimeout(QUICK)
                         .build());
@@ -629,9 +628,9 @@ class TlsMembersTest {
         Files.copy(certificates.resolve("member-3.pem"), own);
         try (MemberTrio trio = new MemberTrio(directory, 3)) {
             for (int id = 1; id <= 2; id++) {
-                EnsembleMember unused = trio.start(secured(trio.config(id), "member-" + id));
+                trio.start(secured(trio.config(id), "member-" + id));
             }
-            EnsembleMember unused = trio.start(secured(trio.config(3), own, key));
+            trio.start(secured(trio.config(3), own, key));
             trio.awaitVoting();
             Files.write(own, Files.readAllBytes(certificates.resolve("newer-3.pem")));
             // Member 3 connects again, by the pair that fits.

@@ -194,7 +194,7 @@ final class WatchBacklogTest {
         watching.eventLoop().execute(() -> {
             blocked.countDown();
             try {
-                boolean unused = until.await(50, TimeUnit.SECONDS);
+                until.await(50, TimeUnit.SECONDS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }

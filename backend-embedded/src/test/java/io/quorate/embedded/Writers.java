@@ -128,7 +128,7 @@ final class Writers {
 
         private void commit(Commit commit, VersionedStore.Op op) {
             @Nullable Invocation<VersionedStore.Input, VersionedStore.Output> call = call(op);
-            CompletableFuture<?> unused = session.commit(commit).whenComplete((result, failure) -> {
+            session.commit(commit).whenComplete((result, failure) -> {
                 if (failure == null) {
                     committed(call, result);
                 } else {
@@ -150,7 +150,7 @@ final class Writers {
         private void read() {
             @Nullable
             Invocation<VersionedStore.Input, VersionedStore.Output> call = call(new VersionedStore.Get(key.name()));
-            CompletableFuture<?> unused = session.get(key, Read.LATEST).whenComplete((read, failure) -> {
+            session.get(key, Read.LATEST).whenComplete((read, failure) -> {
                 if (failure == null) {
                     Entry entry = read.orElseThrow();
                     if (call != null) {

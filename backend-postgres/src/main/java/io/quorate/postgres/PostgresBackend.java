@@ -2,10 +2,13 @@ package io.quorate.postgres;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.ForAuthors;
 import io.quorate.SessionId;
+import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.Capabilities;
 import io.quorate.spi.OpenSession;
+import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
 import io.quorate.spi.Ticker;
 import io.quorate.spi.kit.ExchangeBackend;
@@ -31,7 +34,7 @@ import javax.sql.DataSource;
  *
  * <p>Session timeouts range from 500 milliseconds to 1 minute. Thread-safe.
  */
-public final class PostgresBackend extends ExchangeBackend {
+public final class PostgresBackend implements Backend {
 
     private static final Capabilities LIMITS = new Capabilities(
             Capabilities.DEFAULT_MAX_VALUE_BYTES,
@@ -39,15 +42,26 @@ public final class PostgresBackend extends ExchangeBackend {
             Duration.ofMillis(500),
             Duration.ofMinutes(1));
 
-    private final Database database;
+    private final Backend exchanges;
     private final Notifications notifications;
     private final OperatorQueries operator;
 
     private PostgresBackend(DataSource dataSource, PostgresOptions options) {
-        super(LIMITS, options.connectionTimeout(), Ticker.system());
-        this.database = new Database(dataSource, options, Ticker.system());
+        Database database = new Database(dataSource, options, Ticker.system());
         this.notifications = new Notifications(database);
         this.operator = new OperatorQueries(database);
+        // A field and no superclass, because ExchangeBackend is not part of the stable API.
+        this.exchanges = new ExchangeBackend(LIMITS, options.connectionTimeout(), Ticker.system()) {
+            @Override
+            protected StoreConnection connect(SessionOptions session, Runnable onNews) {
+                return SessionConnection.open(database, notifications, session, onNews);
+            }
+
+            @Override
+            public CompletableFuture<BackendView> describe() {
+                return operator.describe();
+            }
+        };
     }
 
     /** Creates a backend with the default options. It contacts nothing yet, and never closes the data source. */
@@ -61,8 +75,15 @@ public final class PostgresBackend extends ExchangeBackend {
     }
 
     @Override
-    protected StoreConnection connect(SessionOptions options, Runnable onNews) {
-        return SessionConnection.open(database, notifications, options, onNews);
+    @ForAuthors
+    public CompletableFuture<Session> open(SessionOptions options) {
+        return exchanges.open(options);
+    }
+
+    @Override
+    @ForAuthors
+    public Capabilities capabilities() {
+        return exchanges.capabilities();
     }
 
     /**
@@ -71,7 +92,7 @@ public final class PostgresBackend extends ExchangeBackend {
      */
     @Override
     public CompletableFuture<BackendView> describe() {
-        return operator.describe();
+        return exchanges.describe();
     }
 
     @Override
@@ -86,7 +107,7 @@ public final class PostgresBackend extends ExchangeBackend {
 
     @Override
     public void close() {
-        super.close();
+        exchanges.close();
         notifications.close();
         operator.close();
     }

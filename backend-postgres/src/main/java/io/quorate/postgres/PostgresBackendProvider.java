@@ -1,5 +1,6 @@
 package io.quorate.postgres;
 
+import io.quorate.ForAuthors;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendProvider;
 import java.net.URI;
@@ -20,6 +21,7 @@ import java.util.Set;
  * {@code sslrootcert}, {@code sslcert} and {@code sslkey}. For any other setting, create a {@link PostgresBackend} on a
  * data source.
  */
+@ForAuthors
 public final class PostgresBackendProvider implements BackendProvider {
 
     /** Creates the provider, for {@link java.util.ServiceLoader}. */

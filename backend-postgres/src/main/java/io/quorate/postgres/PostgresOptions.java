@@ -2,6 +2,7 @@ package io.quorate.postgres;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.spi.kit.Bounds;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -102,7 +103,8 @@ public final class PostgresOptions {
          * from 1 second to 1 hour, 5 seconds by default. A data source has its own timeout for getting a connection.
          */
         public Builder connectionTimeout(Duration timeout) {
-            this.connectionTimeout = inRange("connection timeout", timeout, Duration.ofSeconds(1), Duration.ofHours(1));
+            this.connectionTimeout = Bounds.requireBetween(
+                    "the connection timeout", timeout, Duration.ofSeconds(1), Duration.ofHours(1));
             return this;
         }
 
@@ -120,7 +122,8 @@ public final class PostgresOptions {
          * seconds, 50 milliseconds by default.
          */
         public Builder pollInterval(Duration interval) {
-            this.pollInterval = inRange("poll interval", interval, Duration.ofMillis(1), Duration.ofSeconds(10));
+            this.pollInterval =
+                    Bounds.requireBetween("the poll interval", interval, Duration.ofMillis(1), Duration.ofSeconds(10));
             return this;
         }
 
@@ -137,14 +140,6 @@ public final class PostgresOptions {
         /** Returns the options. */
         public PostgresOptions build() {
             return new PostgresOptions(this);
-        }
-
-        private static Duration inRange(String what, Duration value, Duration shortest, Duration longest) {
-            if (requireNonNull(value, what).compareTo(shortest) < 0 || value.compareTo(longest) > 0) {
-                throw new IllegalArgumentException(
-                        "the " + what + " must be between " + shortest + " and " + longest + ", but is " + value);
-            }
-            return value;
         }
     }
 }

@@ -101,7 +101,7 @@ final class ConnectionsTest extends ServerTest {
         eventually(() -> pool.getHikariPoolMXBean().getActiveConnections() == 2);
 
         own(pool.getConnection());
-        awaitRenewals(await(client.session()), 8);
+        awaitRenewals(await(client.context().session()), 8);
 
         assertThat(lease.isHeld()).isTrue();
         assertThat(client.lock("b").tryAcquire()).isPresent();

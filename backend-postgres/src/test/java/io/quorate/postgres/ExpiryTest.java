@@ -26,13 +26,13 @@ final class ExpiryTest extends ServerTest {
         LockLease held = client("holder").lock("a").acquire();
         Quorate waiter = client("waiter");
         CompletableFuture<LockLease> waiting = waiter.lock("a").acquireAsync();
-        awaitRenewals(await(waiter.session()), 7);
+        awaitRenewals(await(waiter.context().session()), 7);
 
         for (String offset : List.of("10 minutes", "-10 minutes", "0", "1 day")) {
             shiftClock(server, offset);
             // A client that has just connected has no stamps to go by.
             assertThat(client("newcomer").lock("a").tryAcquire()).isEmpty();
-            awaitRenewals(await(waiter.session()), 2);
+            awaitRenewals(await(waiter.context().session()), 2);
         }
 
         assertThat(waiting).isNotDone();
@@ -47,7 +47,7 @@ final class ExpiryTest extends ServerTest {
         // Its own timeout is shorter than that of the holder.
         Quorate waiter = client("waiter", backend(server.dataSource()), TIMEOUT.dividedBy(2));
         CompletableFuture<Boolean> overlaps = waiter.lock("a").acquireAsync().thenApply(next -> held.isHeld());
-        awaitRenewals(await(waiter.session()), 7);
+        awaitRenewals(await(waiter.context().session()), 7);
 
         silence(proxy);
         shiftClock(server, offset);
@@ -88,7 +88,7 @@ final class ExpiryTest extends ServerTest {
 
         for (int i = 0; i < 20 && !next.isDone(); i++) {
             flapping.cut();
-            awaitRenewals(await(survivor.session()), 1);
+            awaitRenewals(await(survivor.context().session()), 1);
         }
 
         assertThat(next).isCompleted();

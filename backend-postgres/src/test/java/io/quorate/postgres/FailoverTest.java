@@ -105,7 +105,7 @@ final class FailoverTest extends ServerTest {
         PostgresServer standby = own(server.startStandby());
         Quorate client = client("a", through(address));
         LockLease released = client.lock("a").acquire();
-        Session before = await(client.session());
+        Session before = await(client.context().session());
         standby.catchUpWith(server);
         standby.stopReplicating();
         await(released.closeAsync());
@@ -122,7 +122,7 @@ final class FailoverTest extends ServerTest {
         TcpProxy proxy = proxy();
         Quorate evicted = client("evicted", through(proxy));
         evicted.lock("a").acquire();
-        SessionId id = await(evicted.session()).id();
+        SessionId id = await(evicted.context().session()).id();
         standby.catchUpWith(server);
         standby.stopReplicating();
         silence(proxy);

@@ -19,6 +19,7 @@ import io.quorate.lease.LeaseTask;
 import io.quorate.lease.LockLease;
 import io.quorate.queue.TaskLease;
 import io.quorate.queue.TaskQueue;
+import io.quorate.shard.ShardOwner;
 import io.quorate.spi.Backend;
 import io.quorate.spi.testing.TcpProxy;
 import io.quorate.support.Gate;
@@ -126,7 +127,11 @@ final class FenceTest extends ServerTest {
             case "job" ->
                 holder.scheduledJob("a", Schedule.every(Duration.ofSeconds(1)), handingOver(lease, end))
                         .start();
-            default -> holder.shardOwner("a", 1, handingOver(lease, end)).start();
+            default ->
+                ShardOwner.builder("a", 1)
+                        .task(handingOver(lease, end))
+                        .build(holder)
+                        .start();
         }
 
         assertIsFenced(await(lease));
@@ -134,7 +139,7 @@ final class FenceTest extends ServerTest {
 
     @Test
     void taskThatWasReturnedToItsQueueNoLongerProtects() throws Exception {
-        TaskQueue queue = holder.taskQueue("mails");
+        TaskQueue queue = TaskQueue.builder("mails").build(holder);
         queue.put(Bytes.utf8("hello"));
         TaskLease first = queue.take(LIMIT);
         Connection late = protectedInsert(first);
@@ -152,7 +157,7 @@ final class FenceTest extends ServerTest {
         Connection connection = protectedInsert(holder.lock("a").acquire());
         CompletableFuture<LockLease> next = rival().lock("a").acquireAsync();
 
-        awaitRenewals(await(holder.session()), 18);
+        awaitRenewals(await(holder.context().session()), 18);
         connection.commit();
 
         assertThat(orders()).isEqualTo(1);
@@ -193,7 +198,7 @@ final class FenceTest extends ServerTest {
         execute(connection, earlyCheck);
 
         lease.close();
-        awaitRenewals(await(holder.session()), 2);
+        awaitRenewals(await(holder.context().session()), 2);
 
         // The release waits, but the session lives and sees changes, and other clients continue.
         assertThat(seenByNext).isNotDone();
@@ -214,7 +219,7 @@ final class FenceTest extends ServerTest {
         execute(connection, "set constraints all immediate");
         CompletableFuture<Integer> seenByNext = rival().lock("a").acquireAsync().thenApply(next -> orders());
 
-        SessionId id = await(holder.session()).id();
+        SessionId id = await(holder.context().session()).id();
         assertThatThrownBy(() -> await(backend(server.dataSource()).endSession(id)))
                 .isInstanceOf(OutcomeUnknownException.class);
         connection.commit();

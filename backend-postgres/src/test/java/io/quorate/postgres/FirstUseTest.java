@@ -14,6 +14,7 @@ import io.quorate.spi.BackendView;
 import io.quorate.spi.OpenSession;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
+import io.quorate.support.Gate;
 import io.quorate.support.postgres.PostgresServer;
 import java.io.IOException;
 import java.io.InputStream;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** The first contact with a database: the schema, rights, and the errors of a wrong setup. */
+@Gate
 final class FirstUseTest extends ServerTest {
 
     private static final String PASSWORD = "s3cret-word";

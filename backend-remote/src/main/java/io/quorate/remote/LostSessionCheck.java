@@ -86,7 +86,7 @@ final class LostSessionCheck {
         } catch (RejectedExecutionException closed) {
             return;
         }
-        CompletableFuture<?> unused = answers.thenAccept(statuses -> eventLoop.post(() -> {
+        answers.thenAccept(statuses -> eventLoop.post(() -> {
             if (current == suspension) {
                 answered(statuses);
             }

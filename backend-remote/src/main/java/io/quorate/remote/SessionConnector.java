@@ -87,8 +87,7 @@ final class SessionConnector implements Watcher {
             connection = made;
             made.start();
             if (config.curator() == null) {
-                CompletableFuture<?> unused =
-                        servers.unresolved().thenAccept(unknown -> eventLoop.post(() -> unresolved(unknown)));
+                servers.unresolved().thenAccept(unknown -> eventLoop.post(() -> unresolved(unknown)));
             }
         } catch (RejectedExecutionException closed) {
             log.debug("The backend was closed while a session was opened");

@@ -1,5 +1,6 @@
 package io.quorate.remote;
 
+import io.quorate.ForAuthors;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
 import io.quorate.spi.BackendView.Member;
@@ -59,6 +60,7 @@ public final class ZooKeeperBackend implements Backend {
     }
 
     @Override
+    @ForAuthors
     public CompletableFuture<Session> open(SessionOptions options) {
         capabilities.check(options);
         requireOpen();
@@ -78,6 +80,7 @@ public final class ZooKeeperBackend implements Backend {
     }
 
     @Override
+    @ForAuthors
     public Capabilities capabilities() {
         return capabilities;
     }

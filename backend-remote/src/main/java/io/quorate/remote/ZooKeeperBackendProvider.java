@@ -3,6 +3,7 @@ package io.quorate.remote;
 import static io.quorate.spi.kit.BackendText.printable;
 
 import com.google.common.collect.ImmutableSortedMap;
+import io.quorate.ForAuthors;
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.spi.Backend;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * or {@code PT5S}. A URI with credentials is refused, because URIs end up in logs: use
  * {@link ZooKeeperOptions.Builder#authentication}.
  */
+@ForAuthors
 public final class ZooKeeperBackendProvider implements BackendProvider {
 
     private static final String SCHEME = "zookeeper";

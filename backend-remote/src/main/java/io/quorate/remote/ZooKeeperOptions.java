@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.base.Joiner;
 import com.google.common.net.HostAndPort;
 import io.quorate.Bytes;
+import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.spi.Capabilities;
 import io.quorate.spi.Ticker;
@@ -151,6 +152,7 @@ public final class ZooKeeperOptions {
     }
 
     /** Returns the value of {@link Builder#ticker}. */
+    @ForAuthors
     public Ticker ticker() {
         return ticker;
     }
@@ -431,6 +433,7 @@ public final class ZooKeeperOptions {
         }
 
         /** Sets the source of elapsed time. */
+        @ForAuthors
         public Builder ticker(Ticker value) {
             this.ticker = value;
             return this;

@@ -13,6 +13,7 @@ import io.quorate.spi.SessionOptions;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
 import io.quorate.spi.WatchListener;
+import io.quorate.support.Gate;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Watches on a server that refuses requests because it is too busy, as with {@code zookeeper.throttledOpWaitTime}. */
 @Timeout(60)
+@Gate
 final class BusyServerTest {
 
     private static final Key KEY = Key.of("queue");

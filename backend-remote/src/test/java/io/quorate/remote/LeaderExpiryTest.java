@@ -8,6 +8,7 @@ import io.quorate.leader.Leadership;
 import io.quorate.lease.Lease.SuspensionPolicy;
 import io.quorate.remote.testing.ZooKeeperProxy;
 import io.quorate.remote.testing.ZooKeeperServers;
+import io.quorate.support.Gate;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
  * A leader that loses contact with the servers sees its leadership end before they give it to another candidate. The
  * test waits until the session really expires.
  */
+@Gate
 final class LeaderExpiryTest {
 
     private static final Duration SESSION = Duration.ofSeconds(4);

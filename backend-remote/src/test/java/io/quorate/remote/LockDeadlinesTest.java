@@ -17,6 +17,7 @@ import io.quorate.remote.testing.ZooKeeperProxy;
 import io.quorate.remote.testing.ZooKeeperServers;
 import io.quorate.spi.SessionState;
 import io.quorate.support.FreePorts;
+import io.quorate.support.Gate;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.Test;
  * <p>The output shows that operations end within a few milliseconds of their limit. The assertions allow more, for busy
  * machines.
  */
+@Gate
 final class LockDeadlinesTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(1);
@@ -227,7 +229,7 @@ final class LockDeadlinesTest {
      * attempt.
      */
     private void expectNothingLeft() throws Exception {
-        await().until(() -> client.session().get(10, TimeUnit.SECONDS).state() == SessionState.CONNECTED);
+        await().until(() -> client.context().session().get(10, TimeUnit.SECONDS).state() == SessionState.CONNECTED);
         assertThat(client.get(Key.of("/nothing"))).isEmpty();
         await().until(() -> tickets().isEmpty());
         LockLease lease = lock.tryAcquire().orElseThrow();
@@ -237,7 +239,7 @@ final class LockDeadlinesTest {
     }
 
     private void awaitSuspended() throws Exception {
-        var session = client.session().get(10, TimeUnit.SECONDS);
+        var session = client.context().session().get(10, TimeUnit.SECONDS);
         await().until(() -> session.state() == SessionState.SUSPENDED);
     }
 

@@ -15,6 +15,7 @@ import io.quorate.lease.LockLease;
 import io.quorate.lock.DistributedLock;
 import io.quorate.remote.testing.ZooKeeperProxy;
 import io.quorate.remote.testing.ZooKeeperServers;
+import io.quorate.support.Gate;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Test;
  * A holder that loses contact with the servers sees its lease end before they give the lock to another client. The test
  * waits until the session really expires.
  */
+@Gate
 final class LockExpiryTest {
 
     private static final Duration SESSION = Duration.ofSeconds(2);

@@ -173,6 +173,7 @@ final class LockHammer implements AutoCloseable {
         rethrow();
         Set<Long> trail = new TreeSet<>();
         clients.get(0)
+                .context()
                 .session()
                 .thenCompose(session -> session.list(TRAIL, Listing.Content.KEYS, Read.LATEST))
                 .get(WAIT_LIMIT.toSeconds(), TimeUnit.SECONDS)

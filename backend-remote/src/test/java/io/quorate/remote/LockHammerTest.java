@@ -3,7 +3,7 @@ package io.quorate.remote;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.remote.testing.ZooKeeperServers;
-import io.quorate.support.Gate;
+import io.quorate.support.Full;
 import java.time.Duration;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -12,7 +12,7 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
 
 /** Many threads of two clients compete for one lock while the servers go down and come back under them. */
-@Gate
+@Full
 final class LockHammerTest {
 
     private static final int THREADS_PER_CLIENT = 50;

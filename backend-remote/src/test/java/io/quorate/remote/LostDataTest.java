@@ -7,6 +7,7 @@ import io.quorate.lease.LockLease;
 import io.quorate.remote.testing.ZooKeeperServers;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
+import io.quorate.support.Gate;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.awaitility.Awaitility;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A client continues with a new session after the servers at the same address lost what its old session had seen. */
 @Timeout(60)
+@Gate
 final class LostDataTest {
 
     private static final Duration SESSION = Duration.ofSeconds(6);
@@ -49,7 +51,7 @@ final class LostDataTest {
                 Quorate.builder().sessionTimeout(SESSION).open("zookeeper://" + servers.connectString())) {
             LockLease lost = client.lock("orders").acquire();
             Path during = stoppedCopy();
-            Session session = client.session().join();
+            Session session = client.context().session().join();
             Awaitility.await().until(() -> session.state() == SessionState.CONNECTED);
             for (int i = 0; i < 20; i++) {
                 client.lock("others").acquire().close();

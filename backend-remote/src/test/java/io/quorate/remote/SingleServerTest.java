@@ -50,7 +50,7 @@ final class SingleServerTest {
         protected Limit newLimit() {
             ZooKeeperServers servers = POOL.service();
             return (fixture, client, room) -> {
-                fixture.await(client.session());
+                fixture.await(client.context().session());
                 String path = namespace.toString() + fixture.namespace();
                 servers.setHardQuota(path, 0, -1);
                 return () -> servers.setHardQuota(path, -1, -1);

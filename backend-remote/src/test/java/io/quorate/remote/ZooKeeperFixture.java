@@ -95,7 +95,7 @@ public class ZooKeeperFixture extends RealTimeFixture {
                 armed.add(afterRequest ? proxy.cutAfterRequest(write) : proxy.cutBeforeRequest(write));
             }
             for (CompletableFuture<Frame> one : armed) {
-                CompletableFuture<?> ignored = one.thenRun(() -> armed.forEach(other -> other.cancel(false)));
+                one.thenRun(() -> armed.forEach(other -> other.cancel(false)));
             }
         }
     }

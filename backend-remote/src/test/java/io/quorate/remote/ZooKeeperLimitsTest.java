@@ -17,6 +17,7 @@ import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
+import io.quorate.support.Gate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A session at the limits of a real server, which has the default {@code jute.maxbuffer}. */
 @Timeout(120)
+@Gate
 final class ZooKeeperLimitsTest {
 
     private static final Key KEY = Key.of("entry");

@@ -20,6 +20,7 @@ import io.quorate.spi.SessionOptions;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
+import io.quorate.support.Gate;
 import java.io.File;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -47,6 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** How a session handles changes by operators: missing access rights, deleted nodes, and extreme limits. */
 @Timeout(60)
+@Gate
 final class ZooKeeperOperatorTest {
 
     private static @Nullable ServerCnxnFactory server;
@@ -146,7 +148,7 @@ final class ZooKeeperOperatorTest {
     void locksWorkAfterAnOperatorDeletedTheAdaptersNodes() throws Exception {
         Quorate client = quorate(backend(config("deleted")), "a");
         LockLease before = client.lock("one").acquire(Duration.ofSeconds(10));
-        Session session = await(client.session());
+        Session session = await(client.context().session());
 
         deleteNodesOfTheAdapter("/deleted/quorate");
         long proven = session.provenUntilNanos();

@@ -24,6 +24,7 @@ import io.quorate.spi.Snapshot;
 import io.quorate.spi.Ticket;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
+import io.quorate.support.Gate;
 import java.io.File;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -49,6 +50,7 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
+@Gate
 class ZooKeeperSessionTest {
 
     private static ServerCnxnFactory server;

@@ -44,7 +44,7 @@ final class BackupTimes {
         List<String> rows = new ArrayList<>();
         try (Ensemble source = new Ensemble("source")) {
             try (Backend backend = Backends.create(source.uri)) {
-                Growth unused = new Growth(backend, 1, ENTRIES);
+                new Growth(backend, 1, ENTRIES);
             }
             rows.add(source.measure(args[0], "backup", file.toString()));
             rows.add(source.measureInMember("backup", file));
@@ -87,7 +87,7 @@ final class BackupTimes {
                 members.add(Processes.java(List.of(MEMBER_HEAP), Member.class, arguments)
                         .start());
             }
-            long unused = epoch();
+            epoch();
             uri = ports.subList(MEMBERS, ports.size()).stream()
                     .map(port -> "127.0.0.1:" + port)
                     .collect(Collectors.joining(",", "zookeeper://", ""));

@@ -56,7 +56,7 @@ final class BareMessages implements Service, Client {
         for (String role : List.of("leader", "follower")) {
             Process peer = Processes.java(BareMessages.class, List.of(role, port, logs))
                     .start();
-            int unused = peer.getInputStream().read();
+            peer.getInputStream().read();
         }
         toLeader = new Follower(port, logs, client -> committed[client].release()).toLeader;
     }
@@ -72,7 +72,7 @@ final class BareMessages implements Service, Client {
             ServerSocket listening = new ServerSocket(port, FOLLOWERS, InetAddress.getLoopbackAddress());
             Processes.inBackground(() -> new Leader(listening, logs).start());
         } else {
-            Follower unused = new Follower(port, logs, client -> {});
+            new Follower(port, logs, client -> {});
         }
         Processes.awaitParent();
     }

@@ -10,7 +10,6 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -213,7 +212,7 @@ public final class Benchmarks {
         System.out.printf(Locale.ROOT, "warming up %s for %.0f s%n", worker.subject.id(), seconds);
         for (int pass = 0; pass < WARM_UP_PASSES; pass++) {
             for (Row row : worker.rows) {
-                Optional<Figure> unused = worker.measure(row, seconds / WARM_UP_PASSES / worker.rows.size());
+                worker.measure(row, seconds / WARM_UP_PASSES / worker.rows.size());
             }
         }
     }

@@ -34,7 +34,7 @@ final class CuratorClient implements Client {
         curator.blockUntilConnected();
         zooKeeper = curator.getZookeeperClient().getZooKeeper();
         if (number == 0) {
-            String unused = curator.create().forPath(PATH, VALUE);
+            curator.create().forPath(PATH, VALUE);
         }
     }
 
@@ -84,7 +84,7 @@ final class CuratorClient implements Client {
                 creates.add(
                         Op.create(path + "/entry-" + entry, VALUE.clone(), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT));
             }
-            var unused = zooKeeper.multi(creates);
+            zooKeeper.multi(creates);
         }
     }
 

@@ -34,7 +34,7 @@ final class EtcdServers implements Service {
         for (int i = 0; i < SIZE; i++) {
             serversByUrl.put(url(ports.get(i)), start(i, url(ports.get(i)), url(ports.get(SIZE + i)), peers));
         }
-        Process unused = leader();
+        leader();
     }
 
     private static String url(int port) {
@@ -114,7 +114,7 @@ final class EtcdServers implements Service {
             entries = client.getKVClient();
             locks = client.getLockClient();
             lease = client.getLeaseClient().grant(LEASE_SECONDS).get().getID();
-            var unused = client.getLeaseClient().keepAlive(lease, Observers.observer(response -> {}));
+            client.getLeaseClient().keepAlive(lease, Observers.observer(response -> {}));
         }
 
         private static ByteSequence bytes(String text) {
@@ -128,14 +128,14 @@ final class EtcdServers implements Service {
                 try {
                     return whileHeld.getAsBoolean();
                 } finally {
-                    var unused = locks.unlock(key).get();
+                    locks.unlock(key).get();
                 }
             };
         }
 
         @Override
         public void commit() throws ExecutionException, InterruptedException {
-            var unused = commitAsync().get();
+            commitAsync().get();
         }
 
         @Override

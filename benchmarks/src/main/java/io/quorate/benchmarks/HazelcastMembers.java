@@ -74,8 +74,7 @@ final class HazelcastMembers implements Service {
 
     /** Runs one member. The arguments are its own port and those of the others. */
     public static void main(String[] args) throws IOException {
-        HazelcastInstance unused =
-                start(List.of(args).stream().map(Integer::valueOf).toList(), args.length, ELECTION_MILLIS);
+        start(List.of(args).stream().map(Integer::valueOf).toList(), args.length, ELECTION_MILLIS);
         Processes.awaitParent();
     }
 
@@ -124,8 +123,7 @@ final class HazelcastMembers implements Service {
                                 othersByPort.containsKey(member.getAddress().getPort()))
                         .findFirst()
                         .orElseThrow();
-                var unused = raft().transferLeadership(group().id(), (CPMemberInfo) other)
-                        .get();
+                raft().transferLeadership(group().id(), (CPMemberInfo) other).get();
             }
             TimeUnit.MILLISECONDS.sleep(50);
         }

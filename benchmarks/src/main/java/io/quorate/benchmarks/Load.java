@@ -53,7 +53,7 @@ final class Load {
         for (int i = 0; i < EVERYDAY_LOCKS; i++) {
             String name = "orders-" + i;
             long since = System.nanoTime();
-            boolean unused = client.lock(name, () -> {
+            client.lock(name, () -> {
                         load.nanos.recordValue(System.nanoTime() - since);
                         return true;
                     })
@@ -84,7 +84,7 @@ final class Load {
             List<Callable<Boolean>> tasks = new ArrayList<>();
             all.forEach(operation -> tasks.add(() -> load.repeat(operation)));
             for (Future<Boolean> task : executor.invokeAll(tasks)) {
-                Boolean unused = task.get();
+                task.get();
             }
             return load.figure();
         } finally {
@@ -197,7 +197,7 @@ final class Load {
 
     private static boolean isAcknowledged(Client client) throws InterruptedException {
         try {
-            Object unused = client.commitAsync().get(REPEAT_MILLIS, TimeUnit.MILLISECONDS);
+            client.commitAsync().get(REPEAT_MILLIS, TimeUnit.MILLISECONDS);
             return true;
         } catch (ExecutionException | TimeoutException | RuntimeException e) {
             return false;

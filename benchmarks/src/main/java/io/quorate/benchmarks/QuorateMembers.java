@@ -45,7 +45,7 @@ final class QuorateMembers implements Service {
         List<Integer> ports = List.of(args).subList(2, args.length).stream()
                 .map(Integer::valueOf)
                 .toList();
-        EnsembleMember unused = start(Path.of(args[0]), Integer.parseInt(args[1]), ports);
+        start(Path.of(args[0]), Integer.parseInt(args[1]), ports);
         Processes.awaitParent();
     }
 

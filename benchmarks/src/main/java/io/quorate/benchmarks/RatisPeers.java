@@ -45,7 +45,7 @@ final class RatisPeers implements Service {
             arguments.addAll(ports);
             processes.put(id(port), Processes.java(RatisPeers.class, arguments).start());
         }
-        Process unused = leader();
+        leader();
     }
 
     private static String id(int port) {
@@ -133,7 +133,7 @@ final class RatisPeers implements Service {
 
         @Override
         public void commit() throws IOException {
-            RaftClientReply unused = checked(client.io().send(VALUE));
+            checked(client.io().send(VALUE));
         }
 
         @Override

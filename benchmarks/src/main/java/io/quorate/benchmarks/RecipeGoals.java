@@ -104,7 +104,7 @@ public final class RecipeGoals {
                         .drainTime(Duration.ZERO)
                         .start(client);
             }
-            ServiceBalancer payments = client.watchService("payments");
+            ServiceBalancer payments = ServiceBalancer.builder("payments").start(client);
             payments.await(service -> service.instances().size() == instances, TIMEOUT);
             Callable<Boolean> picking = () -> {
                 try (ServiceBalancer.Pick pick = payments.pick()) {

@@ -50,8 +50,11 @@ final class ShardGoals {
                                         + one.shards().size()
                                         + other.shards().size()
                                 == shards);
-                ClientSession session =
-                        first.session().join().unwrap(ClientSession.class).orElseThrow();
+                ClientSession session = first.context()
+                        .session()
+                        .join()
+                        .unwrap(ClientSession.class)
+                        .orElseThrow();
                 long start = System.nanoTime();
                 session.interfere(message -> Interference.Delivery.IS_LOST);
                 await(() -> one.shards().size() + other.shards().size() == shards);

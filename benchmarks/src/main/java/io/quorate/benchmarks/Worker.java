@@ -69,7 +69,7 @@ final class Worker {
         return switch (row) {
             case EVERYDAY -> Load.everyday(client(0));
             case IDLE -> {
-                Client unused = client(0);
+                client(0);
                 yield Load.idle();
             }
             case LOAD_START -> locks(8, 10);
@@ -85,7 +85,7 @@ final class Worker {
             case WRITES -> Load.inFlight(IN_FLIGHT, seconds, client(0)::commitAsync);
             case KILL -> {
                 Client writer = client(0);
-                Figure unused = writes(writer, WRITING_SECONDS_BEFORE_KILL);
+                writes(writer, WRITING_SECONDS_BEFORE_KILL);
                 yield Load.gap(writer, service().leader());
             }
             case STARTS_1 -> starts(1);
@@ -150,7 +150,7 @@ final class Worker {
             long begin = System.nanoTime();
             try (Service started = subject.start(members);
                     Client client = started.client(0)) {
-                boolean unused = client.lock("orders", () -> true).run();
+                client.lock("orders", () -> true).run();
             }
             millis[i] = (System.nanoTime() - begin) / 1e6;
         }

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.spi.Generation;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -41,35 +40,39 @@ public final class BackupOptions {
         return new Builder();
     }
 
-    void report(Progress.Step step, long done, long total) {
-        progress.accept(new Progress(step, done, total));
+    /** Returns the value of {@link Builder#progress}. */
+    public Consumer<Progress> progress() {
+        return progress;
     }
 
-    /** Asks for a loss, and refuses the operation unless the caller accepts it. */
-    void confirm(String loss) {
-        if (!confirmation.test(loss)) {
-            throw new TransferRefusedException("nothing was changed, because this was not confirmed: " + loss);
-        }
+    /** Returns the value of {@link Builder#confirmation}. */
+    public Predicate<String> confirmation() {
+        return confirmation;
     }
 
-    boolean replaces() {
+    /** Returns the value of {@link Builder#replace}. */
+    public boolean replaces() {
         return replaces;
     }
 
-    boolean clientsStopped() {
+    /** Returns the value of {@link Builder#clientsStopped}. */
+    public boolean clientsStopped() {
         return clientsStopped;
     }
 
-    Optional<Duration> longestSessionTimeout() {
+    /** Returns the value of {@link Builder#longestSessionTimeout}. */
+    public Optional<Duration> longestSessionTimeout() {
         return longestSessionTimeout;
     }
 
-    long tokensAbove() {
+    /** Returns the value of {@link Builder#tokensAbove}. */
+    public long tokensAbove() {
         return tokensAbove;
     }
 
-    Instant now() {
-        return clock.instant();
+    /** Returns the value of {@link Builder#clock}. */
+    public InstantSource clock() {
+        return clock;
     }
 
     /** Collects options. Not thread-safe. */

@@ -2,6 +2,7 @@ package io.quorate.backup;
 
 import static io.quorate.internal.Printable.printable;
 
+import io.quorate.ForAuthors;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -10,7 +11,9 @@ public final class DamagedBackupException extends IOException {
 
     private static final long serialVersionUID = 1L;
 
-    DamagedBackupException(String message, @Nullable Throwable cause) {
+    /** Creates the exception. */
+    @ForAuthors
+    public DamagedBackupException(String message, @Nullable Throwable cause) {
         super(printable(message), cause);
     }
 }

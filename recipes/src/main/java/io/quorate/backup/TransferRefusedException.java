@@ -1,5 +1,6 @@
 package io.quorate.backup;
 
+import io.quorate.ForAuthors;
 import io.quorate.QuorateException;
 
 /** A backup, a restore or a move cannot be done as it was requested. The message says what to do. */
@@ -7,7 +8,9 @@ public final class TransferRefusedException extends QuorateException {
 
     private static final long serialVersionUID = 1L;
 
-    TransferRefusedException(String message) {
+    /** Creates the exception. */
+    @ForAuthors
+    public TransferRefusedException(String message) {
         super(Outcome.DID_NOT_HAPPEN, message, null);
     }
 }

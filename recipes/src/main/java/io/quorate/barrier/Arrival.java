@@ -1,5 +1,6 @@
 package io.quorate.barrier;
 
+import io.quorate.Incubating;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.SessionClosedException;
 import io.quorate.Subscription;
@@ -20,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Safe for use by many threads.
  */
+@Incubating
 public interface Arrival extends RecipeHandle {
 
     /** Returns whether the round is broken. */

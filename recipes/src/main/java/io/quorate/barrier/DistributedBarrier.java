@@ -2,6 +2,7 @@ package io.quorate.barrier;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.Incubating;
 import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.SessionClosedException;
@@ -24,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
  * <p>Safe for use by many threads, each of which can be a party. Blocking methods throw {@link IllegalStateException}
  * on an event loop.
  */
+@Incubating
 public interface DistributedBarrier {
 
     /** The most parties that a barrier can have, because one commit lets all of them enter. */

@@ -1,6 +1,7 @@
 package io.quorate.barrier;
 
 import io.quorate.BackendUnavailableException;
+import io.quorate.Incubating;
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
@@ -20,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Safe for use by many threads. Blocking methods throw {@link IllegalStateException} on an event loop.
  */
+@Incubating
 public interface DistributedCountDownLatch {
 
     /** The most parts that a latch can have. One commit then resets it. */

@@ -75,7 +75,9 @@ final class EntryLatch implements DistributedCountDownLatch {
 
     private Commit counting(String part) {
         return Commit.builder()
-                .create(root.child(requireNonNull(part, "part")), Bytes.utf8(context.ownerName()))
+                .create(
+                        root.child(requireNonNull(part, "part")),
+                        Bytes.utf8(context.sessionOptions().ownerName()))
                 .build();
     }
 
@@ -125,7 +127,7 @@ final class EntryLatch implements DistributedCountDownLatch {
             return CompletableFuture.failedFuture(e);
         }
         CompletableFuture<Void> open = watcher.awaitAsync(this::isOpen).thenAccept(state -> {});
-        var unused = open.whenComplete((done, failure) -> watcher.close());
+        open.whenComplete((done, failure) -> watcher.close());
         return open;
     }
 

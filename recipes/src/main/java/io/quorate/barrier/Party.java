@@ -115,8 +115,8 @@ final class Party extends Recipe implements Arrival {
 
     /** Gives up if a future fails, for example because the user cancels it. */
     void closeIfFails(CompletableFuture<?> future) {
-        var unused = future.exceptionally(failure -> {
-            var unusedToo = closeAsync();
+        future.exceptionally(failure -> {
+            closeAsync();
             return null;
         });
     }
@@ -155,7 +155,7 @@ final class Party extends Recipe implements Arrival {
                             () -> beginToLeave(leaveTimeout));
         } catch (InterruptedException e) {
             // The interrupt may have come before this party began to leave.
-            var unused = closeAsync();
+            closeAsync();
             throw e;
         }
     }
@@ -197,7 +197,7 @@ final class Party extends Recipe implements Arrival {
 
     private QuorateException whyClosed() {
         try {
-            context().ensureOpen();
+            context().ensureNotClosing();
             if (stage == Stage.LEAVING) {
                 // The last party may be closing the round at this moment.
                 return new OutcomeUnknownException(
@@ -462,7 +462,7 @@ final class Party extends Recipe implements Arrival {
     private void commit(Commit step) {
         long before = batches;
         isCommitting = true;
-        var unused = context()
+        context()
                 .call(on -> on.commit(step))
                 .whenComplete((done, failure) -> serialExecutor().execute(() -> {
                     isCommitting = false;
@@ -513,7 +513,7 @@ final class Party extends Recipe implements Arrival {
         quietWait.close();
         watch.close();
         // The release is sent before the caller can enter again.
-        var unused = CompletableFuture.allOf(ticket.close(), closeAsync());
+        CompletableFuture.allOf(ticket.close(), closeAsync());
         if (last == Stage.ENTERING) {
             entered.completeExceptionally(requireNonNull(failure));
         } else if (failure == null) {

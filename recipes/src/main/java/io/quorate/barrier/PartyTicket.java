@@ -63,7 +63,7 @@ final class PartyTicket {
         this.serialExecutor = serialExecutor;
         this.queue = queue;
         this.parties = parties;
-        this.value = Bytes.utf8(context.ownerName());
+        this.value = Bytes.utf8(context.sessionOptions().ownerName());
         this.listener = listener;
         this.sessions = new SessionLoop(context, serialExecutor, this::enqueue, this::paused);
     }
@@ -118,7 +118,7 @@ final class PartyTicket {
         }
         session = on;
         request = sent;
-        var unused = sent.whenComplete((tickets, failure) -> serialExecutor.execute(() -> {
+        sent.whenComplete((tickets, failure) -> serialExecutor.execute(() -> {
             request = null;
             ticket = tickets == null ? null : tickets.get(0);
             if (isClosed) {
@@ -168,7 +168,7 @@ final class PartyTicket {
         if (last == null) {
             released.complete(null);
         } else {
-            var unused = session().dequeue(last).whenComplete((done, failure) -> released.complete(null));
+            session().dequeue(last).whenComplete((done, failure) -> released.complete(null));
         }
     }
 }

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.Key;
 import io.quorate.SessionClosedException;
 import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.RecipeKeys;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -19,7 +20,7 @@ final class QueueBarrier implements DistributedBarrier {
 
     QueueBarrier(RecipeContext context, String name, int parties) {
         context.ensureNotClosed();
-        this.queue = context.key(ROOT, name);
+        this.queue = RecipeKeys.ofQueue(context, ROOT, name);
         if (parties < 1 || parties > MAX_PARTIES) {
             throw new IllegalArgumentException(printable("the number of parties of barrier '" + name + "' must be 1 to "
                     + MAX_PARTIES + ", but is " + parties));

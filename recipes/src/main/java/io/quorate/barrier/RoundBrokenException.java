@@ -1,8 +1,10 @@
 package io.quorate.barrier;
 
+import io.quorate.Incubating;
 import io.quorate.QuorateException;
 
 /** A party of a barrier was lost before all had left together. Do not rely on the work of the others in this round. */
+@Incubating
 public final class RoundBrokenException extends QuorateException {
 
     private static final long serialVersionUID = 1L;

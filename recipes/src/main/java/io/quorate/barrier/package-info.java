@@ -1,9 +1,9 @@
 /**
  * Latches and barriers: instances wait until all parts of some work are done, or until all of them are ready.
  *
- * <p>A {@linkplain io.quorate.Quorate#countDownLatch latch} opens when each of its parts has been counted down, by any
- * client and at any time. At a {@linkplain io.quorate.Quorate#barrier barrier}, a fixed number of parties wait for each
- * other, begin together, and end together.
+ * <p>A {@linkplain io.quorate.barrier.DistributedCountDownLatch latch} opens when each of its parts has been counted
+ * down, by any client and at any time. At a {@linkplain io.quorate.barrier.DistributedBarrier barrier}, a fixed number
+ * of parties wait for each other, begin together, and end together.
  *
  * <h2>Implementation</h2>
  *
@@ -13,7 +13,9 @@
  *   /barriers/NAME/TICKET    a party, from its arrival until it has left
  * </pre>
  */
+@Incubating
 @NullMarked
 package io.quorate.barrier;
 
+import io.quorate.Incubating;
 import org.jspecify.annotations.NullMarked;

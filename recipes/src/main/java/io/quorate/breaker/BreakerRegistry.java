@@ -67,7 +67,7 @@ final class BreakerRegistry {
             return found;
         }
         // A task that finishes while the client is closing can still get its breaker, but cannot start one.
-        context.ensureOpen();
+        context.ensureNotClosing();
         Known created =
                 new Known(new SharedCircuitBreaker(name, context, options, ticker()), withoutPredicates(options));
         Known other = byName.putIfAbsent(name, created);

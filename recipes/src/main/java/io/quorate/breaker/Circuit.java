@@ -191,7 +191,7 @@ final class Circuit {
     // ---------------------------------------------------------------- sessions and options
 
     void start() {
-        var unused = context.onClose(this::clientCloses);
+        context.onClose(this::clientCloses);
         locked(sessions::connect);
     }
 

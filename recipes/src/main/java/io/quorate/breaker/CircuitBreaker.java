@@ -3,6 +3,7 @@ package io.quorate.breaker;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.BackendUnavailableException;
+import io.quorate.ForAuthors;
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
@@ -10,6 +11,7 @@ import io.quorate.SessionClosedException;
 import io.quorate.Subscription;
 import io.quorate.Watcher;
 import io.quorate.internal.Printable;
+import io.quorate.recipe.CachingWatcher;
 import io.quorate.recipe.Projection;
 import io.quorate.recipe.RecipeHost;
 import java.time.Duration;
@@ -56,6 +58,7 @@ import org.jspecify.annotations.Nullable;
 public interface CircuitBreaker {
 
     /** The key above the entries of all circuit breakers. */
+    @ForAuthors
     Key ROOT = Key.of("/breakers");
 
     /**
@@ -88,7 +91,7 @@ public interface CircuitBreaker {
      * @throws io.quorate.SessionClosedException if the client is closed
      */
     static List<CircuitBreaker> allOf(RecipeHost host) {
-        host.context().ensureOpen();
+        host.context().ensureNotClosing();
         return BreakerRegistry.of(host).all();
     }
 
@@ -98,9 +101,10 @@ public interface CircuitBreaker {
      *
      * @throws SessionClosedException if the client is closed
      */
+    @ForAuthors
     static Watcher<SortedMap<String, BreakerSnapshot>> watchAll(RecipeHost host) {
-        return host.context()
-                .watch("all circuit breakers", ROOT.toString(), ROOT, Projection.byName(ROOT, BreakerProjection::new));
+        return CachingWatcher.start(
+                host, "all circuit breakers", ROOT.toString(), ROOT, Projection.byName(ROOT, BreakerProjection::new));
     }
 
     /** Returns the name that all instances share. */

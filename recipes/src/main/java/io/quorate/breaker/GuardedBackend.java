@@ -3,6 +3,7 @@ package io.quorate.breaker;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.BackendUnavailableException;
+import io.quorate.Incubating;
 import io.quorate.QuorateListener;
 import io.quorate.SessionId;
 import io.quorate.Subscription;
@@ -44,6 +45,7 @@ import java.util.function.Consumer;
  * threads: it works on the event loops of the open sessions, and checks nothing without one. Safe for use by many
  * threads.
  */
+@Incubating
 public final class GuardedBackend implements Backend {
 
     private final Backend backend;

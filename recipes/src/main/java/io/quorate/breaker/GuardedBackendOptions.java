@@ -2,6 +2,8 @@ package io.quorate.breaker;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.Incubating;
+import io.quorate.spi.kit.Bounds;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Immutable; made by a {@linkplain #builder builder}.
  */
+@Incubating
 public final class GuardedBackendOptions {
 
     private static final Duration MILLISECOND = Duration.ofMillis(1);
@@ -29,16 +32,19 @@ public final class GuardedBackendOptions {
             throw new IllegalArgumentException(
                     "failureRatio must be above 0 and at most 1, but is " + values.failureRatio);
         }
-        checkTime("rollingWindow", values.rollingWindow, Duration.ofSeconds(2), Duration.ofMinutes(5));
+        Bounds.requireBetween("rollingWindow", values.rollingWindow, Duration.ofSeconds(2), Duration.ofMinutes(5));
         if (!values.rollingWindow.equals(Duration.ofSeconds(values.rollingWindow.toSeconds()))) {
             throw new IllegalArgumentException("rollingWindow is in whole seconds, but is " + values.rollingWindow);
         }
-        checkTime("minimumResponseTime", values.minimumResponseTime, MILLISECOND, values.rollingWindow.dividedBy(2));
+        Bounds.requireBetween(
+                "minimumResponseTime", values.minimumResponseTime, MILLISECOND, values.rollingWindow.dividedBy(2));
         checkAtLeast("minimumServingMembers", values.minimumServingMembers, 0);
         checkAtLeast("maximumConnections", values.maximumConnections, 1);
-        checkTime("describeInterval", values.describeInterval, Duration.ofMillis(10), Duration.ofHours(1));
-        checkTime("maximumOpenCircuitDuration", values.maximumOpenCircuitDuration, MILLISECOND, Duration.ofDays(1));
-        checkTime("openCircuitDuration", values.openCircuitDuration, MILLISECOND, values.maximumOpenCircuitDuration);
+        Bounds.requireBetween("describeInterval", values.describeInterval, Duration.ofMillis(10), Duration.ofHours(1));
+        Bounds.requireBetween(
+                "maximumOpenCircuitDuration", values.maximumOpenCircuitDuration, MILLISECOND, Duration.ofDays(1));
+        Bounds.requireBetween(
+                "openCircuitDuration", values.openCircuitDuration, MILLISECOND, values.maximumOpenCircuitDuration);
     }
 
     /** Returns a builder with the defaults. */
@@ -104,13 +110,6 @@ public final class GuardedBackendOptions {
     private static void checkAtLeast(String component, int value, int min) {
         if (value < min) {
             throw new IllegalArgumentException(component + " must be at least " + min + ", but is " + value);
-        }
-    }
-
-    private static void checkTime(String component, Duration value, Duration min, Duration max) {
-        if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
-            throw new IllegalArgumentException(
-                    component + " must be between " + min + " and " + max + ", but is " + value);
         }
     }
 

@@ -353,7 +353,7 @@ final class SharedCircuitBreaker implements CircuitBreaker {
 
     /** Changes the shared state. The future completes with the new one, on the event loop. */
     private CompletableFuture<SharedState> update(UnaryOperator<SharedState> change) {
-        return context.update(stateKey, entry -> {
+        return Update.run(context, stateKey, entry -> {
             SharedState seen = entry.map(this::decode).orElse(SharedState.INITIAL);
             SharedState next = change.apply(seen);
             return next.equals(seen) ? Update.keep(seen) : Update.put(next.encode(), next);

@@ -120,7 +120,7 @@ public final class AdminRequests {
         // The timer ends with the client, but a request to the backend itself may not.
         Subscription closing = context.onCloseLast(() -> CompletableFuture.completedFuture(
                 result.completeExceptionally(unanswered.apply(SessionSource.clientClosed()))));
-        var unused = result.whenComplete((value, failure) -> {
+        result.whenComplete((value, failure) -> {
             timer.close();
             closing.close();
             answer.cancel(false);

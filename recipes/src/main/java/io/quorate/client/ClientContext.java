@@ -2,19 +2,15 @@ package io.quorate.client;
 
 import static java.util.Objects.requireNonNull;
 
-import io.quorate.Bytes;
-import io.quorate.InvalidKeyException;
-import io.quorate.Key;
 import io.quorate.QuorateListener;
 import io.quorate.Subscription;
 import io.quorate.internal.Durations;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.recipe.CallbackExecutor;
 import io.quorate.recipe.RecipeContext;
-import io.quorate.recipe.RecipeKeys;
 import io.quorate.spi.Session;
+import io.quorate.spi.SessionOptions;
 import io.quorate.spi.Ticker;
-import io.quorate.spi.TicketName;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -68,42 +64,13 @@ final class ClientContext implements RecipeContext {
     }
 
     @Override
-    public String ownerName() {
-        return sessions.options().ownerName();
-    }
-
-    @Override
-    public Duration sessionTimeout() {
-        return sessions.options().timeout();
+    public SessionOptions sessionOptions() {
+        return sessions.options();
     }
 
     @Override
     public Duration operationTimeout() {
         return services.operationTimeout();
-    }
-
-    @Override
-    public Key key(Key root, String name, String longestPath) {
-        requireNonNull(root, "root");
-        requireNonNull(name, "name");
-        ensureRoomForTickets(name, root + "/" + name + longestPath);
-        Key key = RecipeKeys.of(root, name);
-        ensureRoomForTickets(name, key + longestPath);
-        return key;
-    }
-
-    /** The caller sees neither the namespace above a queue nor the tickets below it, so the message names the name. */
-    private void ensureRoomForTickets(String name, String queue) {
-        Key namespace = sessions.options().namespace();
-        int depth = namespace.segments().size() + queue.split("/", -1).length;
-        int bytes = (namespace.isRoot() ? 0 : namespace.sizeInBytes())
-                + Bytes.utf8(queue).size()
-                + "/".length()
-                + TicketName.MAX_LENGTH;
-        if (depth > Key.MAX_DEPTH || bytes > Key.MAX_BYTES) {
-            throw new InvalidKeyException(
-                    name, "the name is too long, it leaves no room for the tickets of its queue", 0);
-        }
     }
 
     @Override
@@ -216,7 +183,7 @@ final class ClientContext implements RecipeContext {
     }
 
     @Override
-    public void ensureOpen() {
+    public void ensureNotClosing() {
         if (closeActions.hasBegun() || isClosed()) {
             throw SessionSource.clientClosed();
         }

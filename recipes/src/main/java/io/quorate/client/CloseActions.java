@@ -52,7 +52,7 @@ final class CloseActions {
             // The same action may be added twice.
             Object registration = new Object();
             if (!locked(() -> !hasBegun && actions.put(registration, action) == null)) {
-                var unused = begin(action);
+                begin(action);
             }
             return () -> locked(() -> actions.remove(registration));
         }

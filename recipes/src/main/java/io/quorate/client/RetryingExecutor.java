@@ -142,7 +142,7 @@ final class RetryingExecutor implements CallbackExecutor {
     private void retry() {
         for (Callback next = next(); next != null; next = next()) {
             if (submit(next) != null) {
-                boolean unused = retryLater();
+                retryLater();
                 return;
             }
             taken(next);

@@ -158,7 +158,7 @@ final class SessionSource {
     <T extends @Nullable Object> void letTimePass(CompletableFuture<T> until, Duration atMost) {
         EventLoop own = time;
         if (own != null) {
-            CompletableFuture<T> unused = own.runUntil(() -> until, atMost);
+            own.runUntil(() -> until, atMost);
         }
     }
 

@@ -55,7 +55,7 @@ final class CandidateChecker implements PersistentWatch.Listener {
         this.answerTo = answerTo;
         this.serialExecutor = serialExecutor;
         this.candidates = new Listeners<>("the checks of configuration '" + settings.name() + "'", callbacks);
-        var unused = candidates.add(this::checkNew);
+        candidates.add(this::checkNew);
     }
 
     @Override

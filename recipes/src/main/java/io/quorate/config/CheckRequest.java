@@ -128,7 +128,7 @@ final class CheckRequest implements WatchListener {
 
     /** Reads again, so that a publisher that was disconnected or paused does not miss a refusal. */
     private void onTimeout() {
-        var unused = session.snapshot(keys.status())
+        session.snapshot(keys.status())
                 .whenCompleteAsync(
                         (snapshot, failure) -> {
                             if (failure == null) {
@@ -181,7 +181,7 @@ final class CheckRequest implements WatchListener {
 
     private void remove() {
         for (Key key : written) {
-            var unused = Failures.retryUntilServed(
+            Failures.retryUntilServed(
                     session, () -> session.commit(Commit.builder().delete(key).build()));
         }
     }

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.Bytes;
 import io.quorate.CommitFailedException;
-import io.quorate.Entry;
+import io.quorate.ForAuthors;
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
@@ -15,6 +15,7 @@ import io.quorate.TimeoutExceededException;
 import io.quorate.TooLargeException;
 import io.quorate.Watcher;
 import io.quorate.internal.Printable;
+import io.quorate.recipe.CachingWatcher;
 import io.quorate.recipe.Projection;
 import io.quorate.recipe.RecipeHost;
 import java.time.Instant;
@@ -44,6 +45,7 @@ import java.util.stream.Collectors;
 public interface ConfigPublisher {
 
     /** The key above the current contents of all configurations. */
+    @ForAuthors
     Key ROOT = Key.of("/config");
 
     /**
@@ -63,9 +65,10 @@ public interface ConfigPublisher {
      *
      * @throws SessionClosedException if the client is closed
      */
+    @ForAuthors
     static Watcher<SortedMap<String, Content>> watchAll(RecipeHost host) {
-        return host.context()
-                .watch("all configurations", ROOT.toString(), ROOT, Projection.byName(ROOT, ContentProjection::new));
+        return CachingWatcher.start(
+                host, "all configurations", ROOT.toString(), ROOT, Projection.byName(ROOT, ContentProjection::new));
     }
 
     /**
@@ -73,14 +76,15 @@ public interface ConfigPublisher {
      *
      * @throws SessionClosedException if the client is closed
      */
+    @ForAuthors
     static Watcher<SortedMap<String, List<Status.Instance>>> watchAllInstances(RecipeHost host) {
         Key root = ConfigKeys.STATUSES;
-        return host.context()
-                .watch(
-                        "all instances of configurations",
-                        root.toString(),
-                        root,
-                        Projection.byName(root, key -> new InstancesProjection()));
+        return CachingWatcher.start(
+                host,
+                "all instances of configurations",
+                root.toString(),
+                root,
+                Projection.byName(root, key -> new InstancesProjection()));
     }
 
     /** Returns the name of the configuration. */
@@ -424,13 +428,5 @@ public interface ConfigPublisher {
             return runs
                     + instance.refusal().map(refusal -> ": " + refusal.reason()).orElse("");
         }
-    }
-
-    /**
-     * Returns the value of a configuration's root or of a record in its history for a backup: it contains the revision
-     * and the time of its entry. Empty for any other entry.
-     */
-    static Optional<Bytes> portableValue(Entry entry) {
-        return Head.portable(entry).or(() -> PublicationRecord.portable(entry));
     }
 }

@@ -247,7 +247,7 @@ final class ConfigSelector<T> {
         }
         isReadingEarlierStates = true;
         ConfigSource refused = requireNonNull(newest);
-        var unused = listener.readEarlierStates().whenComplete((states, failure) -> {
+        listener.readEarlierStates().whenComplete((states, failure) -> {
             isReadingEarlierStates = false;
             if (!refused.equals(newest)) {
                 readEarlierStates();

@@ -9,6 +9,7 @@ import io.quorate.Subscription;
 import io.quorate.Watcher;
 import io.quorate.internal.Printable;
 import io.quorate.recipe.RecipeHost;
+import io.quorate.spi.kit.Bounds;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -182,7 +183,8 @@ public interface ConfigWatcher<T> extends Watcher<ConfigSnapshot<T>> {
          * by default.
          */
         public Builder<T> overridePollInterval(Duration value) {
-            this.overridePollInterval = inRange("overridePollInterval", value, Duration.ofMillis(1));
+            this.overridePollInterval =
+                    Bounds.requireBetween("overridePollInterval", value, Duration.ofMillis(1), MAX_TIME);
             return this;
         }
 
@@ -191,7 +193,7 @@ public interface ConfigWatcher<T> extends Watcher<ConfigSnapshot<T>> {
          * days, 2 seconds by default. It uses the file at once when the backend refuses or cannot be reached.
          */
         public Builder<T> fallbackDelay(Duration value) {
-            this.fallbackDelay = inRange("fallbackDelay", value, Duration.ZERO);
+            this.fallbackDelay = Bounds.requireBetween("fallbackDelay", value, Duration.ZERO, MAX_TIME);
             return this;
         }
 
@@ -252,14 +254,6 @@ public interface ConfigWatcher<T> extends Watcher<ConfigSnapshot<T>> {
                             fallbackDelay,
                             publishStatus,
                             clock));
-        }
-
-        private static Duration inRange(String setting, Duration value, Duration min) {
-            if (requireNonNull(value, setting).compareTo(min) < 0 || value.compareTo(MAX_TIME) > 0) {
-                throw new IllegalArgumentException(
-                        setting + " must be between " + min + " and " + MAX_TIME + ", but is " + value);
-            }
-            return value;
         }
     }
 }

@@ -9,7 +9,6 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -70,12 +69,5 @@ final class ContentForm {
             throw new EOFException("it ends in the middle of a value");
         }
         return in.readNBytes(length);
-    }
-
-    /** Returns whether a value has a heading at a position, without decoding the rest. */
-    static boolean beginsWith(Bytes value, int position, String heading) {
-        byte[] wanted = heading.getBytes(StandardCharsets.US_ASCII);
-        int end = position + wanted.length;
-        return value.size() >= end && Arrays.equals(value.toByteArray(), position, end, wanted, 0, wanted.length);
     }
 }

@@ -1,8 +1,8 @@
 package io.quorate.config;
 
 import io.quorate.Bytes;
-import io.quorate.Entry;
 import io.quorate.Key;
+import io.quorate.config.internal.PortableConfig;
 import io.quorate.internal.PlainText;
 import io.quorate.recipe.Fields;
 import java.util.Optional;
@@ -27,7 +27,7 @@ record Head(long number, String slot, String author, String comment, long restor
     /** The head of a configuration that was never published. */
     static final Head NONE = new Head(0, IN_PLACE, "", "");
 
-    private static final String HEADING = "quorate configuration 1";
+    private static final String HEADING = PortableConfig.HEAD;
     private static final Pattern ANY_VERSION = Pattern.compile("quorate configuration (\\d+)");
     private static final Pattern SLOT = Pattern.compile("\\.|\\.\\d{12,18}-[\\w.-]{1,64}");
 
@@ -45,16 +45,6 @@ record Head(long number, String slot, String author, String comment, long restor
             fields.put("empty", 1);
         }
         return (restoredRevision == 0 ? fields : fields.put("revision", restoredRevision)).format(HEADING);
-    }
-
-    /** See {@link ConfigPublisher#portableValue}. */
-    static Optional<Bytes> portable(Entry entry) {
-        return entry.optionalValue()
-                .filter(value -> ContentForm.beginsWith(value, 0, HEADING))
-                .flatMap(value -> Fields.parse(HEADING, value))
-                .map(fields ->
-                        fields.find("revision").isPresent() ? fields : fields.put("revision", entry.modRevision()))
-                .map(fields -> fields.format(HEADING));
     }
 
     /**

@@ -114,7 +114,7 @@ final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> implements 
                         .orElseGet(() -> snapshots.add(receiver)),
                 callbacks());
         return () -> {
-            var unused = registration.thenAccept(Subscription::close);
+            registration.thenAccept(Subscription::close);
         };
     }
 
@@ -132,7 +132,7 @@ final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> implements 
 
     @Override
     protected void onStart() {
-        var unused = published.add(selector::offer);
+        published.add(selector::offer);
         runUnlessClosed(() -> {
             if (lastGoodFile != null) {
                 fallback.set(settings.fallbackDelay(), this::useLastGoodFile);
@@ -141,7 +141,8 @@ final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> implements 
         });
         if (settings.publishStatus()) {
             // Before the first snapshot, so that publishers ask this instance from then on.
-            status.publish(StatusEntry.format(context().ownerName(), Optional.empty(), Optional.empty()));
+            status.publish(
+                    StatusEntry.format(context().sessionOptions().ownerName(), Optional.empty(), Optional.empty()));
             candidates.connect();
         }
         super.onStart();
@@ -186,8 +187,8 @@ final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> implements 
             ConfigSource forAll = new ConfigSource(content, Origin.BACKEND, List.of(), view.mayBeEmpty());
             withoutCanary = forAll;
             return view.canary()
-                    .filter(canary ->
-                            canary.instances().contains(printable(context().ownerName())))
+                    .filter(canary -> canary.instances()
+                            .contains(printable(context().sessionOptions().ownerName())))
                     .map(canary -> new ConfigSource(canary.content(), Origin.CANARY, List.of(), true))
                     .orElse(forAll);
         } catch (InvalidConfigException e) {
@@ -300,7 +301,7 @@ final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> implements 
         @Override
         public void onDecided() {
             if (settings.publishStatus()) {
-                Bytes value = StatusEntry.format(context().ownerName(), latest(), rejection());
+                Bytes value = StatusEntry.format(context().sessionOptions().ownerName(), latest(), rejection());
                 // After the listeners, so that the status does not show a revision on which a listener hangs.
                 callbacks().execute(() -> serialExecutor().execute(() -> status.publish(value)));
             }
@@ -310,7 +311,7 @@ final class LiveConfig<T> extends AbstractWatcher<ConfigSnapshot<T>> implements 
         public CompletableFuture<List<ConfigSource>> readEarlierStates() {
             ConfigSource forAll = withoutCanary;
             CompletableFuture<List<ConfigSource>> states = new CompletableFuture<>();
-            var unused = context()
+            context()
                     .call(this::readHistory)
                     .whenCompleteAsync(
                             (history, failure) -> runUnlessClosed(() -> {

@@ -2,6 +2,7 @@ package io.quorate.config;
 
 import io.quorate.Bytes;
 import io.quorate.Entry;
+import io.quorate.config.internal.PortableConfig;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -28,10 +29,10 @@ record PublicationRecord(
     /** When a publish happened. */
     record Stamp(long revision, Instant time) {}
 
-    private static final String HEADING = "quorate publication 1";
+    private static final String HEADING = PortableConfig.PUBLICATION;
 
     /** A {@link Stamp} follows this heading. */
-    private static final String RESTORED_HEADING = "quorate restored publication 1";
+    private static final String RESTORED_HEADING = PortableConfig.RESTORED_PUBLICATION;
 
     /** Separates the number from the session in the name of a record whose content is archived. */
     private static final String ARCHIVED = "-";
@@ -131,20 +132,6 @@ record PublicationRecord(
                 .flatMap(PublicationRecord::parse)
                 .map(record -> record.stamp(entry).revision())
                 .orElse(entry.createRevision());
-    }
-
-    /** See {@link ConfigPublisher#portableValue}. */
-    static Optional<Bytes> portable(Entry entry) {
-        return entry.optionalValue()
-                .filter(value -> ContentForm.beginsWith(value, Short.BYTES, HEADING))
-                .flatMap(PublicationRecord::parse)
-                .map(record -> new PublicationRecord(
-                                record.number,
-                                record.author,
-                                record.comment,
-                                record.content,
-                                Optional.of(record.stamp(entry)))
-                        .format());
     }
 
     /**

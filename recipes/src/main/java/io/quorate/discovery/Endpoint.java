@@ -2,6 +2,7 @@ package io.quorate.discovery;
 
 import static io.quorate.internal.Printable.printable;
 
+import io.quorate.Incubating;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.regex.Pattern;
@@ -17,6 +18,7 @@ import java.util.regex.Pattern;
  * @param host a host name, or an IPv4 or IPv6 address, that callers on other machines can use
  * @param port 1 to 65535
  */
+@Incubating
 public record Endpoint(String host, int port) {
 
     private static final int MAX_PORT = 65_535;

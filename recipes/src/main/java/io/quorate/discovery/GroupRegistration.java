@@ -6,6 +6,7 @@ import io.quorate.group.Membership;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.recipe.Recipe;
 import io.quorate.recipe.RecipeHost;
+import io.quorate.recipe.RecipeKeys;
 import io.quorate.recipe.RecipeState;
 import io.quorate.recipe.Timer;
 import io.quorate.spi.Session;
@@ -36,7 +37,7 @@ final class GroupRegistration extends Recipe implements ServiceRegistration {
 
     private GroupRegistration(RecipeHost host, String name, Instance instance, Duration drainTime) {
         super(host, "registration of " + instance.endpoint() + " in service", name);
-        this.group = context().key(ROOT, name);
+        this.group = RecipeKeys.ofQueue(context(), ROOT, name);
         this.instance = instance;
         this.drainTime = drainTime;
     }

@@ -11,6 +11,7 @@ import io.quorate.internal.StripedRandom;
 import io.quorate.recipe.CachingWatcher;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.RecipeKeys;
 import io.quorate.recipe.Timer;
 import java.time.Duration;
 import java.util.List;
@@ -41,13 +42,13 @@ final class LocalBalancer extends CachingWatcher<ServiceSnapshot> implements Ser
         this.file = settings.lastGoodFile().map(path -> new ServiceFile(path, name, context.callbackExecutor()));
         this.fallbackDelay = settings.fallbackDelay();
         // Clients that start together must not make the same choices.
-        this.random = new StripedRandom(
-                context.ticker().nanos() ^ Bytes.utf8(context.ownerName()).hashCode());
+        this.random = new StripedRandom(context.ticker().nanos()
+                ^ Bytes.utf8(context.sessionOptions().ownerName()).hashCode());
         this.peers = new Peers(context, "service '" + name + "'", settings, this::keepInFile);
     }
 
     static ServiceBalancer start(RecipeContext context, String name, BalancerSettings settings) {
-        Key group = context.key(ServiceRegistration.ROOT, name);
+        Key group = RecipeKeys.ofQueue(context, ServiceRegistration.ROOT, name);
         LocalBalancer balancer = new LocalBalancer(context, name, group, settings, new CloseMarker(group));
         balancer.begin();
         return balancer;

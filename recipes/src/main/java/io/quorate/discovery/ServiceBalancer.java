@@ -2,10 +2,11 @@ package io.quorate.discovery;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.Incubating;
 import io.quorate.SessionClosedException;
 import io.quorate.Watcher;
-import io.quorate.internal.Durations;
 import io.quorate.recipe.RecipeHost;
+import io.quorate.spi.kit.Bounds;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Safe for use by many threads.
  */
+@Incubating
 public interface ServiceBalancer extends Watcher<ServiceSnapshot> {
 
     /** Returns a builder for a balancer of the service with the given name. */
@@ -187,7 +189,7 @@ public interface ServiceBalancer extends Watcher<ServiceSnapshot> {
          * its next call fails, it is ejected for twice that time, then for three times, and so on up to ten times.
          */
         public Builder ejectionTime(Duration time) {
-            this.ejectionTime = Durations.requireBetween("ejection time", time, Duration.ofMillis(1), MAX_TIME);
+            this.ejectionTime = Bounds.requireBetween("the ejection time", time, Duration.ofMillis(1), MAX_TIME);
             return this;
         }
 
@@ -214,7 +216,7 @@ public interface ServiceBalancer extends Watcher<ServiceSnapshot> {
          * Sets how long to wait for the backend before the last good file is used; 0 to 1 day, 2 seconds by default.
          */
         public Builder fallbackDelay(Duration delay) {
-            this.fallbackDelay = Durations.requireBetween("fallback delay", delay, Duration.ZERO, MAX_TIME);
+            this.fallbackDelay = Bounds.requireBetween("the fallback delay", delay, Duration.ZERO, MAX_TIME);
             return this;
         }
 

@@ -2,15 +2,17 @@ package io.quorate.discovery;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.Incubating;
 import io.quorate.Key;
 import io.quorate.SessionClosedException;
 import io.quorate.Watcher;
 import io.quorate.discovery.ServiceSnapshot.Instance;
-import io.quorate.internal.Durations;
+import io.quorate.recipe.CachingWatcher;
 import io.quorate.recipe.Projection;
 import io.quorate.recipe.RecipeHandle;
 import io.quorate.recipe.RecipeHost;
 import io.quorate.recipe.RecipeState;
+import io.quorate.spi.kit.Bounds;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
  * has expired or its entry was deleted. A lost connection does not change the registration. Safe for use by many
  * threads.
  */
+@Incubating
 public interface ServiceRegistration extends RecipeHandle {
 
     /** The key above all services. */
@@ -46,12 +49,12 @@ public interface ServiceRegistration extends RecipeHandle {
      * @throws SessionClosedException if the client is closed
      */
     static Watcher<SortedMap<String, ServiceSnapshot>> watchAll(RecipeHost host) {
-        return host.context()
-                .watch(
-                        "all services",
-                        ROOT.toString(),
-                        ROOT,
-                        Projection.byName(ROOT, key -> new ServiceProjection(key, new CloseMarker(key))));
+        return CachingWatcher.start(
+                host,
+                "all services",
+                ROOT.toString(),
+                ROOT,
+                Projection.byName(ROOT, key -> new ServiceProjection(key, new CloseMarker(key))));
     }
 
     /** Returns the address at which callers reach this instance. */
@@ -132,7 +135,7 @@ public interface ServiceRegistration extends RecipeHandle {
          * still waits up to 2 seconds for the backend to confirm that the instance leaves.
          */
         public Builder drainTime(Duration drainTime) {
-            this.drainTime = Durations.requireBetween("drain time", drainTime, Duration.ZERO, Duration.ofHours(1));
+            this.drainTime = Bounds.requireBetween("the drain time", drainTime, Duration.ZERO, Duration.ofHours(1));
             return this;
         }
 

@@ -2,6 +2,7 @@ package io.quorate.discovery;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.Incubating;
 import io.quorate.internal.Printable;
 import java.util.Collections;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.TreeMap;
  *     until the session of its predecessor ends
  * @param invalid how many entries are left out because they cannot be read; the log names them
  */
+@Incubating
 public record ServiceSnapshot(long revision, Origin origin, List<Instance> instances, int invalid) {
 
     /** Copies the list. */

@@ -3,13 +3,16 @@ package io.quorate.group;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.Bytes;
+import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.SessionClosedException;
 import io.quorate.TooLargeException;
 import io.quorate.Watcher;
+import io.quorate.recipe.CachingWatcher;
 import io.quorate.recipe.Projection;
 import io.quorate.recipe.RecipeHandle;
 import io.quorate.recipe.RecipeHost;
+import io.quorate.recipe.RecipeKeys;
 import io.quorate.recipe.RecipeState;
 import java.util.OptionalLong;
 import java.util.SortedMap;
@@ -26,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 public interface Membership extends RecipeHandle {
 
     /** The key above all groups. */
+    @ForAuthors
     Key ROOT = Key.of("/groups");
 
     /** The most bytes of data that a member can have. */
@@ -42,8 +46,8 @@ public interface Membership extends RecipeHandle {
      * @throws SessionClosedException if the client is closed
      */
     static Watcher<GroupSnapshot> watch(RecipeHost host, String name) {
-        Key group = host.context().key(ROOT, name);
-        return host.context().watch("group", name, group, projection(group));
+        Key group = RecipeKeys.ofQueue(host, ROOT, name);
+        return CachingWatcher.start(host, "group", name, group, projection(group));
     }
 
     /**
@@ -51,17 +55,19 @@ public interface Membership extends RecipeHandle {
      *
      * @throws SessionClosedException if the client is closed
      */
+    @ForAuthors
     static Watcher<SortedMap<String, GroupSnapshot>> watchAll(RecipeHost host) {
-        return host.context()
-                .watch("all groups", ROOT.toString(), ROOT, Projection.byName(ROOT, Membership::projection));
+        return CachingWatcher.start(
+                host, "all groups", ROOT.toString(), ROOT, Projection.byName(ROOT, Membership::projection));
     }
 
     /**
      * Returns a new projection to the members of a group, for a recipe that is built on one.
      *
-     * @param group the {@linkplain io.quorate.recipe.RecipeContext#key(Key, String) key} of the group's name below its
-     *     {@linkplain Builder#root root}
+     * @param group the {@linkplain io.quorate.recipe.RecipeKeys#ofQueue(RecipeHost, Key, String) key} of the group's
+     *     name below its {@linkplain Builder#root root}
      */
+    @ForAuthors
     static Projection<GroupSnapshot> projection(Key group) {
         return new GroupProjection(requireNonNull(group, "group"));
     }
@@ -112,6 +118,7 @@ public interface Membership extends RecipeHandle {
          * Sets the key above the group, for a recipe that is built on one; {@link Membership#ROOT} by default. Watch
          * such a group with {@link Membership#projection}.
          */
+        @ForAuthors
         public Builder root(Key root) {
             this.root = requireNonNull(root, "root");
             return this;

@@ -5,6 +5,7 @@ import io.quorate.Key;
 import io.quorate.recipe.PersistentTicket;
 import io.quorate.recipe.Recipe;
 import io.quorate.recipe.RecipeHost;
+import io.quorate.recipe.RecipeKeys;
 import io.quorate.recipe.RecipeState;
 import io.quorate.spi.Ticket;
 import java.util.Optional;
@@ -20,7 +21,7 @@ final class TicketMembership extends Recipe implements Membership {
 
     private TicketMembership(RecipeHost host, Key root, String name, Bytes data) {
         super(host, "membership in " + (root.equals(ROOT) ? "group" : root), name);
-        Key queue = context().key(root, name);
+        Key queue = RecipeKeys.ofQueue(context(), root, name);
         this.ticket = new PersistentTicket(context(), serialExecutor(), toString(), queue, LABEL, note(data), () -> {});
     }
 
@@ -67,7 +68,7 @@ final class TicketMembership extends Recipe implements Membership {
     public CompletableFuture<Void> whenWritten() {
         CompletableFuture<Void> result = new CompletableFuture<>();
         serialExecutor().execute(() -> {
-            var unused = ticket.whenWritten().whenComplete((done, cancelled) -> completeUnlessClosed(result));
+            ticket.whenWritten().whenComplete((done, cancelled) -> completeUnlessClosed(result));
         });
         return result;
     }
@@ -82,6 +83,6 @@ final class TicketMembership extends Recipe implements Membership {
     }
 
     private Bytes note(Bytes data) {
-        return MemberNote.of(Bytes.utf8(context().ownerName()), data);
+        return MemberNote.of(Bytes.utf8(context().sessionOptions().ownerName()), data);
     }
 }

@@ -1,7 +1,5 @@
 package io.quorate.internal;
 
-import static java.util.Objects.requireNonNull;
-
 import java.time.Duration;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -44,19 +42,5 @@ public final class Durations {
             case "h" -> Duration.ofHours(count);
             default -> Duration.ofDays(count);
         };
-    }
-
-    /**
-     * Returns the value of a setting if it lies in a range that includes both ends.
-     *
-     * @param what the setting for the message, such as {@code drain time}
-     * @throws IllegalArgumentException if it does not
-     */
-    public static Duration requireBetween(String what, Duration value, Duration shortest, Duration longest) {
-        if (requireNonNull(value, what).compareTo(shortest) < 0 || value.compareTo(longest) > 0) {
-            throw new IllegalArgumentException(
-                    "the " + what + " must be " + shortest + " to " + longest + ", but is " + value);
-        }
-        return value;
     }
 }

@@ -69,7 +69,7 @@ final class Execution {
 
     private void attempt(boolean isRepeated) {
         retriedFailure = null;
-        var unused = job.task()
+        job.task()
                 .start(new RunLease(job, term, dueAt, isRepeated), () -> hasBegun = true)
                 .whenComplete((done, thrown) -> job.serialExecutor().execute(() -> ended(thrown)));
     }

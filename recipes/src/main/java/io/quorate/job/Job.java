@@ -35,7 +35,7 @@ record Job(
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(1);
 
     String instance() {
-        return context.ownerName();
+        return context.sessionOptions().ownerName();
     }
 
     /** Returns how long to wait before the next look at the clock, which may be set meanwhile. */

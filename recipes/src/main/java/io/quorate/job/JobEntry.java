@@ -11,6 +11,7 @@ import io.quorate.internal.EscapingLogger;
 import io.quorate.job.DueTimes.Decision;
 import io.quorate.job.JobSnapshot.Outcome;
 import io.quorate.job.JobSnapshot.Run;
+import io.quorate.recipe.CachingWatcher;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.Update;
@@ -59,7 +60,8 @@ final class JobEntry {
     /** Begins to follow the entry. Called by the job's serial executor. */
     void follow(Runnable onChange) {
         // As a part, so that a run can still be recorded while the client is closing.
-        Watcher<SeenEntry> started = context.forParts().watch("scheduled job", name, key, new SeenEntry.Follower());
+        Watcher<SeenEntry> started =
+                CachingWatcher.start(context.forParts(), "scheduled job", name, key, new SeenEntry.Follower());
         watcher = started;
         started.onChange(change -> {
             known = true;
@@ -114,8 +116,8 @@ final class JobEntry {
     /**
      * Decides during a term, and commits the decision under its guard.
      *
-     * <p>The first attempt uses the entry that the watch has reported, and not {@link RecipeContext#update}: an idle
-     * instance decides each second and must send nothing, and a claim takes one round trip.
+     * <p>The first attempt uses the entry that the watch has reported, and not {@link io.quorate.recipe.Update#run}: an
+     * idle instance decides each second and must send nothing, and a claim takes one round trip.
      */
     CompletableFuture<Decision> change(Guard guard, Function<JobRecord, Decision> decide) {
         Optional<Entry> last = seen().entry();
@@ -125,7 +127,8 @@ final class JobEntry {
         };
         return context.call(session -> CompletableFuture.completedFuture(last)
                         .thenComposeAsync(entry -> commit(session, guard, entry, onEntry.apply(entry)), serialExecutor))
-                .exceptionallyCompose(Failures.ifOutdated(() -> context.update(
+                .exceptionallyCompose(Failures.ifOutdated(() -> Update.run(
+                        context,
                         key,
                         serialExecutor,
                         entry -> onEntry.apply(entry).toUpdate().guardedBy(guard))))
@@ -153,13 +156,13 @@ final class JobEntry {
     }
 
     private CompletableFuture<Decision> update(Executor executor, UnaryOperator<JobRecord> change) {
-        CompletableFuture<Change> update = context.update(key, executor, entry -> {
+        CompletableFuture<Change> update = Update.run(context, key, executor, entry -> {
             JobRecord before = recordOf(entry);
             return new Change(before, Decision.of(change.apply(before))).toUpdate();
         });
         CompletableFuture<Decision> result = update.thenApply(this::report);
         // A user who has stopped waiting stops further attempts.
-        var unused = result.whenComplete((decision, failure) -> update.cancel(false));
+        result.whenComplete((decision, failure) -> update.cancel(false));
         return result;
     }
 

@@ -165,7 +165,7 @@ final class JobTerm {
             isBusy = true;
             isClaiming = true;
             hasToLookAgain = false;
-            var unused = job.entry()
+            job.entry()
                     .change(term.guard(), this::claim)
                     .whenComplete((decision, failure) -> step(() -> looked(decision, failure)));
         }
@@ -267,7 +267,7 @@ final class JobTerm {
         Execution started = new Execution(job, term, run.dueAt());
         claim = null;
         execution = started;
-        var unused = started.start(DueTimes.isRepeated(decision.record(), run.dueAt()))
+        started.start(DueTimes.isRepeated(decision.record(), run.dueAt()))
                 .thenAccept(result -> step(() -> {
                     execution = null;
                     if (started.hasBegun()) {
@@ -317,7 +317,7 @@ final class JobTerm {
     }
 
     private void record(Supplier<CompletableFuture<?>> change) {
-        var unused = change.get()
+        change.get()
                 .whenComplete((done, failure) -> step(() -> {
                     if (failure == null) {
                         claim = null;
@@ -361,7 +361,7 @@ final class JobTerm {
         }
         if (isClosing && (claim != null || succeeded != null)) {
             // A closed job has no standby that would apply the correction later.
-            var unused = job.entry().amend(job.corrections()::applyTo);
+            job.entry().amend(job.corrections()::applyTo);
         }
         claim = null;
         succeeded = null;

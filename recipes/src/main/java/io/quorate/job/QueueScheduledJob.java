@@ -42,8 +42,8 @@ final class QueueScheduledJob extends Recipe implements ScheduledJob {
 
     QueueScheduledJob(RecipeContext context, String name, Schedule schedule, JobTask task, JobSettings settings) {
         super(context, KIND, name);
-        context.ensureOpen();
-        Key queue = context.key(QUEUES, name);
+        context.ensureNotClosing();
+        Key queue = RecipeKeys.ofQueue(context, QUEUES, name);
         DeployedSchedule deployed = new DeployedSchedule(schedule);
         // The job calls the user's schedule and clock in most of its steps, so its state lives on the callback
         // executor.
@@ -104,7 +104,7 @@ final class QueueScheduledJob extends Recipe implements ScheduledJob {
 
     private void noteStart() {
         try {
-            Instant unused = job.schedule().started(job.now());
+            job.schedule().started(job.now());
         } catch (RuntimeException e) {
             // The first reading that succeeds counts as the start.
             log.error("The clock of {} failed", this, e);
@@ -223,7 +223,7 @@ final class QueueScheduledJob extends Recipe implements ScheduledJob {
                 term.close();
             }
         });
-        var unused = election.stopAsync().thenRun(job.entry()::close);
+        election.stopAsync().thenRun(job.entry()::close);
         return closed;
     }
 

@@ -3,6 +3,7 @@ package io.quorate.job;
 import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.ForAuthors;
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
@@ -12,6 +13,7 @@ import io.quorate.Watcher;
 import io.quorate.leader.Leadership;
 import io.quorate.lease.AsyncLeaseTask;
 import io.quorate.lease.LeaseTask;
+import io.quorate.recipe.CachingWatcher;
 import io.quorate.recipe.Projection;
 import io.quorate.recipe.RecipeHandle;
 import io.quorate.recipe.RecipeHost;
@@ -43,9 +45,11 @@ import org.jspecify.annotations.Nullable;
 public interface ScheduledJob extends RecipeHandle {
 
     /** The key above the entries of all jobs, which hold their due times and runs. */
+    @ForAuthors
     Key ROOT = Key.of("/jobs/entries");
 
     /** The key above the queues in which the instances of all jobs wait. */
+    @ForAuthors
     Key QUEUES = Key.of("/jobs/queues");
 
     /**
@@ -63,7 +67,7 @@ public interface ScheduledJob extends RecipeHandle {
      * @throws SessionClosedException if the client is closed
      */
     static Watcher<JobSnapshot> watch(RecipeHost host, String name) {
-        return host.context().watch("scheduled job", name, RecipeKeys.of(ROOT, name), new JobProjection());
+        return CachingWatcher.start(host, "scheduled job", name, RecipeKeys.of(ROOT, name), new JobProjection());
     }
 
     /**
@@ -71,13 +75,14 @@ public interface ScheduledJob extends RecipeHandle {
      *
      * @throws SessionClosedException if the client is closed
      */
+    @ForAuthors
     static Watcher<SortedMap<String, JobSnapshot>> watchAll(RecipeHost host) {
-        return host.context()
-                .watch(
-                        "all scheduled jobs",
-                        ROOT.toString(),
-                        ROOT,
-                        Projection.byName(ROOT, entry -> new JobProjection()));
+        return CachingWatcher.start(
+                host,
+                "all scheduled jobs",
+                ROOT.toString(),
+                ROOT,
+                Projection.byName(ROOT, entry -> new JobProjection()));
     }
 
     /**

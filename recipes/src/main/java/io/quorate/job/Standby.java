@@ -76,7 +76,7 @@ final class Standby {
         timer.cancel();
         if (!amended(record).equals(record)) {
             isBusy = true;
-            var unused = job.entry()
+            job.entry()
                     .amend(this::amended)
                     .whenComplete((done, failure) ->
                             job.serialExecutor().execute(() -> resumeAfter(failure == null ? PAUSE : RETRY_DELAY)));

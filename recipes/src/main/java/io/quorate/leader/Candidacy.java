@@ -137,7 +137,7 @@ final class Candidacy {
 
     private void elected(Attempt attempt, TicketLease ownership) {
         if (current != attempt) {
-            var unused = ownership.closeAsync();
+            ownership.closeAsync();
             return;
         }
         backoff.reset();
@@ -208,7 +208,7 @@ final class Candidacy {
         void begin() {
             WaitQueue.Attempt attempt = queue.attempt(this);
             begun = attempt;
-            var unused = attempt.lease()
+            attempt.lease()
                     .whenComplete((ownership, failure) -> serialExecutor.execute(() -> {
                         if (ownership != null) {
                             elected(this, ownership);

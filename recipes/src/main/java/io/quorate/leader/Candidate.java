@@ -1,5 +1,6 @@
 package io.quorate.leader;
 
+import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.QuorateException;
 import io.quorate.SessionClosedException;
@@ -8,8 +9,10 @@ import io.quorate.TimeoutExceededException;
 import io.quorate.Watcher;
 import io.quorate.lease.Contender;
 import io.quorate.lease.QueueView;
+import io.quorate.recipe.CachingWatcher;
 import io.quorate.recipe.RecipeHandle;
 import io.quorate.recipe.RecipeHost;
+import io.quorate.recipe.RecipeKeys;
 import io.quorate.recipe.RecipeState;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +35,7 @@ import java.util.function.Consumer;
 public interface Candidate extends RecipeHandle {
 
     /** The key above the queues of all latches and elections. */
+    @ForAuthors
     Key ROOT = Key.of("/leaders");
 
     /**
@@ -41,8 +45,8 @@ public interface Candidate extends RecipeHandle {
      * @throws SessionClosedException if the client is closed
      */
     static Watcher<Optional<Contender>> watchLeader(RecipeHost host, String name) {
-        Key queue = host.context().key(ROOT, name);
-        return host.context().watch("leadership", name, queue, new LeaderProjection(queue));
+        Key queue = RecipeKeys.ofQueue(host, ROOT, name);
+        return CachingWatcher.start(host, "leadership", name, queue, new LeaderProjection(queue));
     }
 
     /**

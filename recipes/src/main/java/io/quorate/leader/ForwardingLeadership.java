@@ -1,11 +1,13 @@
 package io.quorate.leader;
 
+import io.quorate.ForAuthors;
 import io.quorate.Subscription;
 import io.quorate.lease.ForwardingLease;
 import io.quorate.lease.LeaseTask;
 import java.util.concurrent.CompletableFuture;
 
 /** A view of a term, for recipes that are built on an election and add their own data, as a job adds the due time. */
+@ForAuthors
 public abstract class ForwardingLeadership extends ForwardingLease implements Leadership {
 
     private final Leadership term;

@@ -3,6 +3,7 @@ package io.quorate.leader;
 import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.ForAuthors;
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.SessionClosedException;
@@ -190,6 +191,7 @@ public interface LeaderElection extends Candidate {
          * @param kind the kind of that recipe for messages, such as {@code scheduled job}
          * @param queue the key of the queue, in place of the one below {@link Candidate#ROOT}
          */
+        @ForAuthors
         public Builder partOf(String kind, Key queue) {
             this.kind = requireNonNull(kind, "kind");
             this.queue = requireNonNull(queue, "queue");

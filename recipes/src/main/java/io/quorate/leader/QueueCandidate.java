@@ -41,7 +41,7 @@ abstract class QueueCandidate extends Recipe implements Candidate, Candidacy.Lis
 
     QueueCandidate(RecipeContext context, String kind, String name, Key queue, CandidateSettings settings) {
         super(context, kind, name);
-        context.ensureOpen();
+        context.ensureNotClosing();
         this.candidacy = new Candidacy(context, name, queue, settings, serialExecutor(), this);
     }
 
@@ -132,7 +132,7 @@ abstract class QueueCandidate extends Recipe implements Candidate, Candidacy.Lis
 
     @Override
     public final void clientClosed() {
-        var unused = closeAsync();
+        closeAsync();
     }
 
     /** Returns the present term. It may be lost already: the serial executor learns of that a moment later. */

@@ -11,6 +11,7 @@ import io.quorate.lease.TicketLease;
 import io.quorate.recipe.Backoff;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.RecipeKeys;
 import io.quorate.recipe.RecipeState;
 import io.quorate.recipe.Timer;
 import java.time.Duration;
@@ -78,12 +79,12 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
                 context,
                 builder.kind,
                 builder.name,
-                builder.queue != null ? builder.queue : context.key(ROOT, builder.name),
+                builder.queue != null ? builder.queue : RecipeKeys.ofQueue(context, ROOT, builder.name),
                 builder.settings);
         this.task = builder.task;
         this.asyncTask = builder.asyncTask;
         this.requeue = builder.requeue;
-        this.stopGrace = stopGrace(builder.stopGrace, context.sessionTimeout());
+        this.stopGrace = stopGrace(builder.stopGrace, context.sessionOptions().timeout());
         this.closeTimeout = builder.closeTimeout;
         this.finishOnClose = builder.finishOnClose;
         this.firstDelay = builder.settings.firstDelay();
@@ -116,13 +117,13 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
     public void elected(TicketLease ownership) {
         Term term = newTerm(ownership);
         if (isClosed()) {
-            var unused = term.release();
+            term.release();
             return;
         }
         Run run = new Run(term);
         current = run;
         beginTerm(term);
-        var unused = startTask(run).whenComplete((done, thrown) -> {
+        startTask(run).whenComplete((done, thrown) -> {
             Throwable failure = thrown == null ? null : failureOf(term, thrown);
             serialExecutor().execute(() -> taskEnded(run, failure));
         });
@@ -220,7 +221,7 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
         termTimer.cancel();
         run.term.stop();
         // The serial executor learns of the end of the term next, unless that came first.
-        var unused = run.term.release();
+        run.term.release();
         finishIfOver(run);
     }
 
@@ -244,7 +245,7 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
         } else if (failure != null) {
             fail(failure);
         } else {
-            var unused = closeAsync();
+            closeAsync();
         }
     }
 
@@ -260,7 +261,7 @@ final class QueueLeaderElection extends QueueCandidate implements LeaderElection
 
     @Override
     public CompletableFuture<Boolean> stopAsync() {
-        var unused = closeAsync();
+        closeAsync();
         return stopped.copy();
     }
 

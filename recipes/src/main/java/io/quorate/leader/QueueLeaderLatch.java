@@ -8,6 +8,7 @@ import io.quorate.TimeoutExceededException;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.TicketLease;
 import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.RecipeKeys;
 import io.quorate.recipe.RecipeState;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +28,7 @@ final class QueueLeaderLatch extends QueueCandidate implements LeaderLatch {
     private volatile boolean isClosedByUser;
 
     QueueLeaderLatch(RecipeContext context, String name, CandidateSettings settings) {
-        super(context, "leader latch", name, context.key(ROOT, name), settings);
+        super(context, "leader latch", name, RecipeKeys.ofQueue(context, ROOT, name), settings);
     }
 
     @Override
@@ -59,7 +60,7 @@ final class QueueLeaderLatch extends QueueCandidate implements LeaderLatch {
     public CompletableFuture<Leadership> awaitAsync() {
         CompletableFuture<Leadership> waiter = newWaiter();
         CompletableFuture<Leadership> result = context().onCallbackExecutor(waiter);
-        var unused = result.whenComplete((leadership, failure) -> forget(waiter));
+        result.whenComplete((leadership, failure) -> forget(waiter));
         return result;
     }
 
@@ -70,7 +71,7 @@ final class QueueLeaderLatch extends QueueCandidate implements LeaderLatch {
 
     @Override
     void stepDown(Term term) {
-        var unused = term.release();
+        term.release();
     }
 
     @Override

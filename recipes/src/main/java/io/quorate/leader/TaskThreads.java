@@ -59,7 +59,7 @@ final class TaskThreads {
     /** Clears an interrupt that was meant for the task. Returns whether the task was asked to stop. */
     private boolean leave() {
         running.remove(Thread.currentThread());
-        boolean unused = Thread.interrupted();
+        Thread.interrupted();
         return isStopped;
     }
 

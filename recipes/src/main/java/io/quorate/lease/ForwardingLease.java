@@ -3,6 +3,7 @@ package io.quorate.lease;
 import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.ForAuthors;
 import io.quorate.Guard;
 import io.quorate.Subscription;
 import java.time.Duration;
@@ -12,6 +13,7 @@ import java.util.function.Consumer;
  * A lease that forwards to another one. Extend it to give the lease of a recipe further methods, or to let it end
  * earlier. In the latter case, override all methods that report the state.
  */
+@ForAuthors
 public abstract class ForwardingLease implements Lease {
 
     private final String description;

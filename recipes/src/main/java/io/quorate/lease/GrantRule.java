@@ -1,6 +1,7 @@
 package io.quorate.lease;
 
 import io.quorate.Entry;
+import io.quorate.ForAuthors;
 import io.quorate.QuorateException;
 import io.quorate.internal.Printable;
 import io.quorate.spi.QueueEntry;
@@ -21,6 +22,7 @@ import java.util.Set;
  * only. If it throws, the acquisition fails.
  */
 @FunctionalInterface
+@ForAuthors
 public interface GrantRule {
 
     /** Mutual exclusion: grants only the first ticket. */

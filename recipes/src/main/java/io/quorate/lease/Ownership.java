@@ -231,7 +231,7 @@ final class Ownership implements TicketLease {
     /** Sends the release from the calling thread if that needs no waiting, so that no other thread has to wake up. */
     @Override
     public void close() {
-        CompletableFuture<Void> unused = session.eventLoop().runUntil(this::release, Duration.ZERO);
+        session.eventLoop().runUntil(this::release, Duration.ZERO);
     }
 
     private CompletableFuture<Void> release() {

@@ -236,7 +236,7 @@ final class QueueTracker {
      * after these, so their answers show a state that is not older.
      */
     void watchOwn() {
-        boolean unused = watchOwnUpTo(Long.MAX_VALUE);
+        watchOwnUpTo(Long.MAX_VALUE);
     }
 
     /** Does the same up to a revision. Returns whether there are newer tickets to watch. */
@@ -265,7 +265,7 @@ final class QueueTracker {
     void removing(QueueEntry entry) {
         Ticket ticket = own.get(entry);
         if (ticket != null) {
-            QueueEntry unused = own.watch(ticket.revision());
+            own.watch(ticket.revision());
         }
     }
 

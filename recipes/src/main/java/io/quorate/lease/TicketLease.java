@@ -1,6 +1,7 @@
 package io.quorate.lease;
 
 import io.quorate.CommitResult;
+import io.quorate.ForAuthors;
 import io.quorate.Guard;
 import io.quorate.spi.Session;
 import java.util.Optional;
@@ -10,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
  * The lease of one granted ticket, with the methods that a recipe needs to build its own kind of lease. See
  * {@link WaitQueue#wrapping} and {@link ForwardingLease}. Safe for use by many threads.
  */
+@ForAuthors
 public sealed interface TicketLease extends LockLease permits Ownership {
 
     /** Returns the session that owns the ticket. */

@@ -4,6 +4,7 @@ import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.Bytes;
+import io.quorate.ForAuthors;
 import io.quorate.recipe.Fields;
 import io.quorate.recipe.RecipeContext;
 import java.util.Map;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A note without further fields is stored as the bare name, which any tool can show. Other notes are stored as
  * {@link Fields}. Reading never fails. A value of another form has no fields, so it can only make a waiter wait longer.
  */
+@ForAuthors
 public final class TicketNote {
 
     /** The field that {@link Contender#address()} shows. */
@@ -36,7 +38,7 @@ public final class TicketNote {
         this.fields = fields;
     }
 
-    /** Returns a note without further fields. Pass {@link RecipeContext#ownerName()}. */
+    /** Returns a note without further fields. Pass the owner name of {@link RecipeContext#sessionOptions()}. */
     public static TicketNote ownedBy(String owner) {
         return new TicketNote(requireNonNull(owner, "owner"), Map.of());
     }

@@ -5,12 +5,15 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.Bytes;
 import io.quorate.Entry;
+import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.Watcher;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.Lease.SuspensionPolicy;
+import io.quorate.recipe.CachingWatcher;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeHost;
+import io.quorate.recipe.RecipeKeys;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
@@ -42,6 +45,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This object holds nothing: it is cheap to create, immutable and safe for use by many threads.
  */
+@ForAuthors
 public class WaitQueue implements Acquirable<LockLease>, Contended {
 
     // The path of acquire(), from the top:
@@ -80,14 +84,14 @@ public class WaitQueue implements Acquirable<LockLease>, Contended {
      * @throws io.quorate.SessionClosedException if the client is closed
      */
     public static WaitQueue of(RecipeHost host, Key root, String name, GrantRule rule) {
-        return builder(name, host.context().key(root, name)).rule(rule).build(host);
+        return builder(name, RecipeKeys.ofQueue(host, root, name)).rule(rule).build(host);
     }
 
     /**
      * Returns a builder.
      *
      * @param name the name of the recipe, for events
-     * @param queue the key above the tickets, usually from {@link RecipeContext#key(Key, String)}
+     * @param queue the key above the tickets, usually from {@link RecipeKeys#ofQueue(RecipeHost, Key, String)}
      */
     public static Builder builder(String name, Key queue) {
         return new Builder(name, queue);
@@ -117,8 +121,8 @@ public class WaitQueue implements Acquirable<LockLease>, Contended {
         while (!settings.startsWith(common)) {
             common = common.parent().orElseThrow();
         }
-        return host.context()
-                .watch("queues below", common.toString(), common, new QueuesProjection(root, settings, rule));
+        return CachingWatcher.start(
+                host, "queues below", common.toString(), common, new QueuesProjection(root, settings, rule));
     }
 
     // ---- acquiring
@@ -244,8 +248,8 @@ public class WaitQueue implements Acquirable<LockLease>, Contended {
     }
 
     private CompletableFuture<Integer> revoke(String reason) {
-        return context.call(session ->
-                new RevocationSender(session, queue(), () -> list(session)).send(context.ownerName(), reason));
+        return context.call(session -> new RevocationSender(session, queue(), () -> list(session))
+                .send(context.sessionOptions().ownerName(), reason));
     }
 
     private static void checkReason(String reason) {
@@ -402,7 +406,7 @@ public class WaitQueue implements Acquirable<LockLease>, Contended {
                     description == null ? "queue '" + name + "'" : description,
                     List.of(queue),
                     label,
-                    fields.withOwner(context.ownerName()).toBytes(),
+                    fields.withOwner(context.sessionOptions().ownerName()).toBytes(),
                     rule,
                     setting,
                     suspensionPolicy);

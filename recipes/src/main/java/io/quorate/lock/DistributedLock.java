@@ -2,6 +2,7 @@ package io.quorate.lock;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.Watcher;
 import io.quorate.lease.Acquirable;
@@ -27,6 +28,7 @@ import java.util.concurrent.locks.Lock;
 public interface DistributedLock extends Acquirable<LockLease>, Contended {
 
     /** The key above the queues of all locks. */
+    @ForAuthors
     Key ROOT = Key.of("/locks");
 
     /** Returns a builder of the lock of a name. All clients on the same backend and namespace share it. */
@@ -44,6 +46,7 @@ public interface DistributedLock extends Acquirable<LockLease>, Contended {
     }
 
     /** Watches the holders and waiters of all locks, by their names. For tools. */
+    @ForAuthors
     static Watcher<SortedMap<String, QueueView>> watchAll(RecipeHost host) {
         return WaitQueue.watchAll(host, ROOT, GrantRule.FIRST_ONLY);
     }

@@ -2,6 +2,7 @@ package io.quorate.lock;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.ForAuthors;
 import io.quorate.Guard;
 import io.quorate.Key;
 import io.quorate.TimeoutExceededException;
@@ -40,6 +41,7 @@ import java.util.concurrent.CompletableFuture;
 public interface DistributedReadWriteLock extends Contended {
 
     /** The key above the queues of all read-write locks. */
+    @ForAuthors
     Key ROOT = Key.of("/read-write-locks");
 
     /** Returns a builder of the read-write lock of a name. All clients on the same backend and namespace share it. */
@@ -48,6 +50,7 @@ public interface DistributedReadWriteLock extends Contended {
     }
 
     /** Watches the holders and waiters of all read-write locks, by their names. For tools. */
+    @ForAuthors
     static Watcher<SortedMap<String, QueueView>> watchAll(RecipeHost host) {
         return WaitQueue.watchAll(host, ROOT, new ReadWriteRule());
     }

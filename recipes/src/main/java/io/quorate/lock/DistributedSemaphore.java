@@ -2,6 +2,7 @@ package io.quorate.lock;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.TimeoutExceededException;
 import io.quorate.Watcher;
@@ -41,9 +42,11 @@ import java.util.concurrent.CompletableFuture;
 public interface DistributedSemaphore extends Acquirable<LockLease>, Contended {
 
     /** The key above the queues of all semaphores. */
+    @ForAuthors
     Key ROOT = Key.of("/semaphores/queues");
 
     /** The key above the numbers of permits of all semaphores. */
+    @ForAuthors
     Key PERMITS_ROOT = Key.of("/semaphores/permits");
 
     /** Returns a builder of the semaphore of a name. All clients on the same backend and namespace share it. */
@@ -52,6 +55,7 @@ public interface DistributedSemaphore extends Acquirable<LockLease>, Contended {
     }
 
     /** Watches the holders and waiters of all semaphores, by their names. For tools. */
+    @ForAuthors
     static Watcher<SortedMap<String, QueueView>> watchAll(RecipeHost host) {
         return WaitQueue.watchAll(host, ROOT, PERMITS_ROOT, new SemaphoreRule("semaphore"));
     }

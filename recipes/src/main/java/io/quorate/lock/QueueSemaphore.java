@@ -129,7 +129,8 @@ final class QueueSemaphore extends WaitQueue implements DistributedSemaphore {
     }
 
     private CompletableFuture<Boolean> changing(OptionalInt expected, int permits) {
-        return context.update(
+        return Update.run(
+                context,
                 permitsKey,
                 found -> expected.isPresent() && expected.getAsInt() != permits(found)
                         ? Update.keep(false)

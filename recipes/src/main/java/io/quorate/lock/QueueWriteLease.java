@@ -67,7 +67,7 @@ final class QueueWriteLease extends ForwardingLease implements WriteLease {
                 ticket.closeAsync();
             }
         });
-        ticket.share(TicketNote.ownedBy(context.ownerName()))
+        ticket.share(TicketNote.ownedBy(context.sessionOptions().ownerName()))
                 .whenComplete((shared, failure) -> CallbackExecutor.complete(completion, () -> {
                     if (failure != null) {
                         result.completeExceptionally(Failures.of(failure));

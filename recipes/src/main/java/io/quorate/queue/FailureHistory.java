@@ -1,5 +1,6 @@
 package io.quorate.queue;
 
+import io.quorate.queue.internal.StoredTask;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

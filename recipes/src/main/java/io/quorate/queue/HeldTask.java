@@ -16,6 +16,7 @@ import io.quorate.Subscription;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.lease.ForwardingLease;
 import io.quorate.lease.Lease;
+import io.quorate.queue.internal.StoredTask;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.Listeners;
 import io.quorate.recipe.RecipeContext;
@@ -286,7 +287,7 @@ final class HeldTask extends ForwardingLease implements TaskLease {
 
     @Override
     public void release() {
-        var unused = releaseAsync();
+        releaseAsync();
     }
 
     private CompletableFuture<Void> closeAs(StoredTask next) {

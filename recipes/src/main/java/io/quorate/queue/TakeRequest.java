@@ -68,7 +68,7 @@ final class TakeRequest {
 
     /** Runs an action on any thread if the request ends without a task. */
     void onGivenUp(Runnable action) {
-        var unused = result.whenComplete((task, failure) -> {
+        result.whenComplete((task, failure) -> {
             if (!isDelivered) {
                 action.run();
             }

@@ -1,6 +1,7 @@
 package io.quorate.queue;
 
 import io.quorate.Key;
+import io.quorate.queue.internal.StoredTask;
 import io.quorate.recipe.OrderedTickets;
 import io.quorate.spi.WatchBatch;
 import java.time.Duration;

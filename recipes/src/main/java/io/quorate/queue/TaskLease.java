@@ -4,6 +4,7 @@ import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.CommitFailedException;
 import io.quorate.CommitResult;
+import io.quorate.Incubating;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.OwnershipLostException;
 import io.quorate.TooLargeException;
@@ -19,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>The {@linkplain #token() token} is greater than that of every earlier consumer of the task.
  */
+@Incubating
 public interface TaskLease extends Lease, AutoCloseable {
 
     /** Returns the payload, exactly as it was put. */

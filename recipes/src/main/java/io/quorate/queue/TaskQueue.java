@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
-import io.quorate.Entry;
+import io.quorate.Incubating;
 import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.SessionClosedException;
@@ -13,8 +13,11 @@ import io.quorate.TimeoutExceededException;
 import io.quorate.TooLargeException;
 import io.quorate.Watcher;
 import io.quorate.internal.Printable;
+import io.quorate.queue.internal.StoredTask;
+import io.quorate.recipe.CachingWatcher;
 import io.quorate.recipe.Projection;
 import io.quorate.recipe.RecipeHost;
+import io.quorate.spi.kit.Bounds;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -38,6 +41,7 @@ import java.util.concurrent.CompletableFuture;
  * <p>Safe for use by many threads. Blocking methods must not be called on an event loop and throw
  * {@link IllegalStateException} there.
  */
+@Incubating
 public interface TaskQueue {
 
     /** The most tasks in a queue, including those that are worked on or set aside. */
@@ -64,8 +68,8 @@ public interface TaskQueue {
      * @throws SessionClosedException if the client is closed
      */
     static Watcher<SortedMap<String, TaskQueueSnapshot>> watchAll(RecipeHost host) {
-        return host.context()
-                .watch("all task queues", ROOT.toString(), ROOT, Projection.byName(ROOT, TaskQueueProjection::new));
+        return CachingWatcher.start(
+                host, "all task queues", ROOT.toString(), ROOT, Projection.byName(ROOT, TaskQueueProjection::new));
     }
 
     /** Returns the name of the queue. */
@@ -235,7 +239,7 @@ public interface TaskQueue {
          * number in all clients that put tasks.
          */
         public Builder capacity(int value) {
-            this.capacity = inRange("capacity", value, 1, MAX_TASKS);
+            this.capacity = Bounds.requireBetween("the capacity", value, 1, MAX_TASKS);
             return this;
         }
 
@@ -247,7 +251,7 @@ public interface TaskQueue {
          * all, and others do or have not tried this task yet. So a broken instance cannot get good tasks set aside.
          */
         public Builder maxDeliveries(int value) {
-            this.maxDeliveries = inRange("number of deliveries", value, 1, StoredTask.MAX_DELIVERIES);
+            this.maxDeliveries = Bounds.requireBetween("the number of deliveries", value, 1, StoredTask.MAX_DELIVERIES);
             return this;
         }
 
@@ -260,8 +264,8 @@ public interface TaskQueue {
          * @param longest the first delay to 1 day; 30 seconds by default
          */
         public Builder retryDelay(Duration first, Duration longest) {
-            inRange("first retry delay", first, Duration.ZERO, MAX_DELAY);
-            this.longestRetryDelay = inRange("longest retry delay", longest, first, MAX_DELAY);
+            Bounds.requireBetween("the first retry delay", first, Duration.ZERO, MAX_DELAY);
+            this.longestRetryDelay = Bounds.requireBetween("the longest retry delay", longest, first, MAX_DELAY);
             this.firstRetryDelay = first;
             return this;
         }
@@ -272,8 +276,8 @@ public interface TaskQueue {
          * the task is not interrupted.
          */
         public Builder processingTimeout(Duration value) {
-            this.processingTimeout =
-                    Optional.of(inRange("processing timeout", value, Duration.ofMillis(1), MAX_TIMEOUT));
+            this.processingTimeout = Optional.of(
+                    Bounds.requireBetween("the processing timeout", value, Duration.ofMillis(1), MAX_TIMEOUT));
             return this;
         }
 
@@ -290,21 +294,5 @@ public interface TaskQueue {
                     new TaskQueueSettings(
                             capacity, maxDeliveries, firstRetryDelay, longestRetryDelay, processingTimeout));
         }
-
-        private static <T extends Comparable<T>> T inRange(String what, T value, T least, T most) {
-            if (requireNonNull(value, what).compareTo(least) < 0 || value.compareTo(most) > 0) {
-                throw new IllegalArgumentException(
-                        "the " + what + " must be " + least + " to " + most + ", but is " + value);
-            }
-            return value;
-        }
-    }
-
-    /**
-     * Returns the value of a task for a backup: it contains the task's place in the order, which otherwise follows from
-     * the revision of its entry. Empty for any other entry.
-     */
-    static Optional<Bytes> portableValue(Entry entry) {
-        return StoredTask.read(entry).map(StoredTask::value);
     }
 }

@@ -1,8 +1,10 @@
 package io.quorate.queue;
 
+import io.quorate.Incubating;
 import io.quorate.QuorateException;
 
 /** A queue has no room for another task, which was not added. Try again later, or add consumers. */
+@Incubating
 public final class TaskQueueFullException extends QuorateException {
 
     private static final long serialVersionUID = 1L;

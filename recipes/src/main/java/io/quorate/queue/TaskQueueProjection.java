@@ -4,6 +4,7 @@ import io.quorate.Bytes;
 import io.quorate.Key;
 import io.quorate.lease.TicketNote;
 import io.quorate.queue.TaskQueueSnapshot.Item;
+import io.quorate.queue.internal.StoredTask;
 import io.quorate.recipe.OrderedTickets;
 import io.quorate.recipe.Projection;
 import io.quorate.spi.WatchBatch;

@@ -2,6 +2,7 @@ package io.quorate.queue;
 
 import static io.quorate.internal.Printable.printable;
 
+import io.quorate.Incubating;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import java.util.Optional;
  * @param setAside the tasks that were delivered too often without success
  * @param consumers the owner names of the clients that work on a task or wait for one
  */
+@Incubating
 public record TaskQueueSnapshot(List<Item> waiting, List<Item> taken, List<Item> setAside, List<String> consumers) {
 
     /** Copies the lists, and escapes foreign text. */

@@ -3,6 +3,7 @@ package io.quorate.queue;
 import io.quorate.Key;
 import io.quorate.SessionClosedException;
 import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.RecipeKeys;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -24,7 +25,10 @@ final class TaskQueues {
     /** Returns the store of a queue. */
     TaskStore store(String name) {
         return new TaskStore(
-                context, name, new TaskKeys(context.key(TaskQueue.ROOT, name, TaskKeys.LONGEST_PATH)), ids);
+                context,
+                name,
+                new TaskKeys(RecipeKeys.ofQueue(context, TaskQueue.ROOT, name, TaskKeys.LONGEST_PATH)),
+                ids);
     }
 
     /** Passes a request to the client's only taker of a queue, and starts one if there is none. */

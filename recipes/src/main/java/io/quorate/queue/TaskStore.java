@@ -13,6 +13,7 @@ import io.quorate.Key;
 import io.quorate.Op;
 import io.quorate.TooLargeException;
 import io.quorate.lease.TicketNote;
+import io.quorate.queue.internal.StoredTask;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeKeys;

@@ -15,6 +15,7 @@ import io.quorate.lease.GrantRule;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.WaitQueue;
 import io.quorate.queue.TakeRequest.Mode;
+import io.quorate.queue.internal.StoredTask;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.Recipe;
 import io.quorate.recipe.RecipeContext;
@@ -252,7 +253,7 @@ final class TaskTaker extends Recipe {
         if (!isBusy() && !isClosed()) {
             wasIdle = true;
             queues.forgetTaker(store);
-            var unused = closeAsync();
+            closeAsync();
         }
     }
 
@@ -284,7 +285,7 @@ final class TaskTaker extends Recipe {
             over.complete(null);
         }
         newTimer().set(CLOSE_TIMEOUT, () -> over.complete(null));
-        var unused = drained.thenCompose(done -> CompletableFuture.allOf(storeDelays(), leave()))
+        drained.thenCompose(done -> CompletableFuture.allOf(storeDelays(), leave()))
                 .whenComplete((done, failure) -> over.complete(null));
         drain();
         return over.thenRun(() -> List.of(disconnection, registration).forEach(Subscription::close));
@@ -293,7 +294,7 @@ final class TaskTaker extends Recipe {
     private void drain() {
         removeRequests().forEach(request -> {
             if (wasIdle) {
-                var unused = queues.submit(store, request);
+                queues.submit(store, request);
             } else {
                 request.fail(new SessionClosedException("this client is closed; open another"));
             }

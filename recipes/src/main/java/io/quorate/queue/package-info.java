@@ -26,7 +26,9 @@
  * <p>A failed task stores a delay, not a time. Each consumer measures the delay on its own clock. The last consumer
  * that leaves an empty queue removes its keys.
  */
+@Incubating
 @NullMarked
 package io.quorate.queue;
 
+import io.quorate.Incubating;
 import org.jspecify.annotations.NullMarked;

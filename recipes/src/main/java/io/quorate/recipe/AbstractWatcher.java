@@ -3,6 +3,7 @@ package io.quorate.recipe;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.BackendUnavailableException;
+import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.QuorateException;
 import io.quorate.Subscription;
@@ -33,6 +34,7 @@ import org.slf4j.Logger;
  *
  * @param <T> the state; immutable
  */
+@ForAuthors
 public abstract class AbstractWatcher<T> extends Recipe implements Watcher<T> {
 
     private static final Logger log = EscapingLogger.of(AbstractWatcher.class);
@@ -206,7 +208,7 @@ public abstract class AbstractWatcher<T> extends Recipe implements Watcher<T> {
                 result.completeExceptionally(e);
             }
         });
-        var unused = result.whenComplete((state, failure) -> {
+        result.whenComplete((state, failure) -> {
             subscription.close();
             awaited.remove(result);
         });
@@ -295,7 +297,7 @@ public abstract class AbstractWatcher<T> extends Recipe implements Watcher<T> {
         public void onClosed(QuorateException cause) {
             // The backend was closed under an open client, which nothing else would show.
             lastFailure = cause;
-            var unused = closeAsync();
+            closeAsync();
         }
     }
 }

@@ -1,8 +1,10 @@
 package io.quorate.recipe;
 
+import io.quorate.ForAuthors;
 import java.time.Duration;
 
 /** Pauses that double up to a limit. Not safe for use by many threads. */
+@ForAuthors
 public final class Backoff {
 
     private final Duration first;

@@ -2,6 +2,7 @@ package io.quorate.recipe;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.Subscription;
 import io.quorate.Watcher;
@@ -11,14 +12,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the state of a subtree up to date with a {@link Projection}. {@link RecipeContext#watch} creates one; extend
- * this class for a watcher with further methods. Safe for use by many threads.
+ * Keeps the state of a subtree up to date with a {@link Projection}. {@link #start} creates one; extend this class for
+ * a watcher with further methods. Safe for use by many threads.
  *
  * <p>The thread that delivers a batch computes the new state, so that {@link #current()} does not wait for a callback.
  * Only the user's code runs on the callback executor.
  *
  * @param <T> the state; immutable
  */
+@ForAuthors
 public class CachingWatcher<T> extends AbstractWatcher<T> {
 
     private final Projection<T> projection;
@@ -34,7 +36,19 @@ public class CachingWatcher<T> extends AbstractWatcher<T> {
         this.projection = requireNonNull(projection, "projection");
     }
 
-    /** Returns a watcher as {@link RecipeContext#watch} does, whose first state is not older than this call. */
+    /**
+     * Watches a key and everything below it, from session to session, until the watcher or the client is closed.
+     *
+     * @param kind the kind of recipe for messages, such as {@code group}
+     * @throws io.quorate.SessionClosedException if the client is closed
+     */
+    public static <T> Watcher<T> start(RecipeHost host, String kind, String name, Key root, Projection<T> projection) {
+        CachingWatcher<T> watcher = new CachingWatcher<>(host, kind, name, root, projection);
+        watcher.begin();
+        return watcher;
+    }
+
+    /** Returns a watcher as {@link #start} does, whose first state is not older than this call. */
     public static <T> Watcher<T> startWithLatest(
             RecipeHost host, String kind, String name, Key root, Projection<T> projection) {
         CachingWatcher<T> watcher = new CachingWatcher<>(host, kind, name, root, projection);

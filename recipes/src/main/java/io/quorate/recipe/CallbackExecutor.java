@@ -1,6 +1,7 @@
 package io.quorate.recipe;
 
 import io.quorate.BackendUnavailableException;
+import io.quorate.ForAuthors;
 import io.quorate.internal.EscapingLogger;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -13,6 +14,7 @@ import java.util.function.Consumer;
  * <p>If that executor refuses a task, {@link #execute} keeps the task and submits it again until the client is closed.
  * A recipe can therefore rely on each task.
  */
+@ForAuthors
 public interface CallbackExecutor extends Executor {
 
     /**

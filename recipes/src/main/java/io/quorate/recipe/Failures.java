@@ -4,6 +4,7 @@ import io.quorate.BackendUnavailableException;
 import io.quorate.Commit;
 import io.quorate.CommitFailedException.Reason;
 import io.quorate.CommitResult;
+import io.quorate.ForAuthors;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.QuorateException;
 import io.quorate.SessionClosedException;
@@ -18,6 +19,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Unwraps and classifies the failures of futures, and repeats requests that the backend refused. */
+@ForAuthors
 public final class Failures {
 
     /** Long enough not to add to the load that made the backend refuse a request. */

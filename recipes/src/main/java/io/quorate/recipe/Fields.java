@@ -3,6 +3,7 @@ package io.quorate.recipe;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.Bytes;
+import io.quorate.ForAuthors;
 import io.quorate.internal.PlainText;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -13,6 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Encodes named texts as one value with a line for each, which people can read as well. */
+@ForAuthors
 public final class Fields {
 
     private static final Pattern ESCAPE = Pattern.compile("\\\\(.)");

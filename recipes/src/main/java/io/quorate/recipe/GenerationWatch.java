@@ -1,6 +1,7 @@
 package io.quorate.recipe;
 
 import io.quorate.BackendUnavailableException;
+import io.quorate.ForAuthors;
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.QuorateException;
@@ -8,7 +9,6 @@ import io.quorate.SessionExpiredException;
 import io.quorate.Subscription;
 import io.quorate.spi.Generation;
 import io.quorate.spi.Session;
-import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
 import io.quorate.spi.WatchListener;
 import java.util.ArrayList;
@@ -23,6 +23,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Reads the {@linkplain Generation generations} of a backend's session and of the namespaces above it, and reports when
  * one of them changes. Confined to the session's event loop, except for {@link #start}.
  */
+@ForAuthors
 public final class GenerationWatch {
 
     private final Session session;
@@ -95,7 +96,7 @@ public final class GenerationWatch {
                         session.options().timeout());
         loaded.whenComplete((generations, failure) -> timer.close());
         for (int level = 0; level < keys.size(); level++) {
-            Watch unused = session.watchAbsolute(keys.get(level), new Level(level));
+            session.watchAbsolute(keys.get(level), new Level(level));
         }
     }
 

@@ -2,6 +2,7 @@ package io.quorate.recipe;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.ForAuthors;
 import io.quorate.Subscription;
 import io.quorate.internal.EscapingLogger;
 import java.util.List;
@@ -25,6 +26,7 @@ import org.slf4j.Logger;
  *
  * @param <E> the event or state; immutable
  */
+@ForAuthors
 public final class Listeners<E> {
 
     private static final Logger log = EscapingLogger.of(Listeners.class);

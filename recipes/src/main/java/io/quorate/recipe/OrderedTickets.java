@@ -1,6 +1,7 @@
 package io.quorate.recipe;
 
 import io.quorate.Entry;
+import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.spi.TicketName;
 import io.quorate.spi.WatchBatch;
@@ -18,6 +19,7 @@ import java.util.function.Function;
  *
  * @param <T> what a ticket is read as
  */
+@ForAuthors
 public final class OrderedTickets<T> {
 
     private final Key queue;

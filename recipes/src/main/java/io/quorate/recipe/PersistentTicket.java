@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.CommitFailedException;
+import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.QuorateException;
 import io.quorate.Subscription;
@@ -30,6 +31,7 @@ import org.slf4j.Logger;
  * <p>Confined to an executor that runs its tasks one at a time, except for {@link #ticket()} and
  * {@link #lastFailure()}.
  */
+@ForAuthors
 public final class PersistentTicket {
 
     private static final Logger log = EscapingLogger.of(PersistentTicket.class);

@@ -3,6 +3,7 @@ package io.quorate.recipe;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.BackendUnavailableException;
+import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.QuorateException;
 import io.quorate.Subscription;
@@ -27,6 +28,7 @@ import org.slf4j.Logger;
  *
  * <p>Confined to an executor that runs its tasks one at a time, except for {@link #isConnected()}.
  */
+@ForAuthors
 public final class PersistentWatch {
 
     /** Receives the updates of the watch, on its executor. */

@@ -1,6 +1,7 @@
 package io.quorate.recipe;
 
 import io.quorate.Entry;
+import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.spi.WatchBatch;
 import java.util.SortedMap;
@@ -11,6 +12,7 @@ import java.util.function.Function;
  *
  * @param <T> the state; immutable
  */
+@ForAuthors
 public interface Projection<T> {
 
     /** Returns the state of a key where nothing has ever been. Any thread may call it. */

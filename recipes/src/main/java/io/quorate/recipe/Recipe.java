@@ -3,6 +3,7 @@ package io.quorate.recipe;
 import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.ForAuthors;
 import io.quorate.QuorateException;
 import io.quorate.SessionClosedException;
 import io.quorate.Subscription;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * and {@link #onClose()}. It publishes what other threads read through volatile fields. The public methods are safe for
  * use by many threads.
  */
+@ForAuthors
 public abstract class Recipe implements RecipeHandle {
 
     private enum Phase {
@@ -119,7 +121,7 @@ public abstract class Recipe implements RecipeHandle {
             closeOnce();
             return stopped;
         });
-        var unused = stopped.thenRun(registration::close);
+        stopped.thenRun(registration::close);
         serialExecutor.execute(() -> {
             if (!isClosed()) {
                 onStart();
@@ -157,7 +159,7 @@ public abstract class Recipe implements RecipeHandle {
     /** Continues on the serial executor when a future completes, even if the recipe is closed by then. */
     protected final <T extends @Nullable Object> void then(
             CompletableFuture<T> future, Consumer<? super T> onResult, Consumer<? super QuorateException> onFailure) {
-        var unused = future.whenComplete((result, failure) -> serialExecutor.execute(() -> {
+        future.whenComplete((result, failure) -> serialExecutor.execute(() -> {
             if (failure == null) {
                 onResult.accept(result);
             } else {
@@ -178,7 +180,7 @@ public abstract class Recipe implements RecipeHandle {
      * @throws IllegalStateException if only the recipe is closed
      */
     protected final void ensureOpen() {
-        context.ensureOpen();
+        context.ensureNotClosing();
         if (isClosed()) {
             throw new IllegalStateException(description + " is closed; create another");
         }
@@ -238,7 +240,7 @@ public abstract class Recipe implements RecipeHandle {
         } finally {
             // A subclass that throws must not keep the client from closing.
             CompletableFuture<?> first = tasks.handle((done, failure) -> stopped.complete(null));
-            var unused = CompletableFuture.allOf(entries, first).whenComplete((done, failure) -> {
+            CompletableFuture.allOf(entries, first).whenComplete((done, failure) -> {
                 serialExecutor.execute(() -> timers.forEach(Timer::cancel));
                 closed.complete(null);
             });

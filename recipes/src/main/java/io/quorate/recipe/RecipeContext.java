@@ -1,22 +1,16 @@
 package io.quorate.recipe;
 
-import static java.util.Objects.requireNonNull;
-
-import io.quorate.Entry;
-import io.quorate.InvalidKeyException;
-import io.quorate.Key;
+import io.quorate.ForAuthors;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.QuorateListener;
 import io.quorate.SessionClosedException;
 import io.quorate.Subscription;
 import io.quorate.TimeoutExceededException;
-import io.quorate.Watcher;
-import io.quorate.spi.Read;
 import io.quorate.spi.Session;
+import io.quorate.spi.SessionOptions;
 import io.quorate.spi.Ticker;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -30,7 +24,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Unless a method says otherwise, its future completes on a session's event loop, where code must not block. Pass a
  * future through {@link #onCallbackExecutor} before you return it to a user.
+ *
+ * <p>{@link RecipeKeys}, {@link Update} and {@link CachingWatcher} build on these services.
  */
+@ForAuthors
 public interface RecipeContext extends RecipeHost {
 
     /** Returns this context. */
@@ -39,34 +36,13 @@ public interface RecipeContext extends RecipeHost {
         return this;
     }
 
-    // ---- settings and keys
+    // ---- settings
 
-    /** Returns the name of this client, which people see in listings. */
-    String ownerName();
-
-    /** Returns the timeout with which sessions are opened. */
-    Duration sessionTimeout();
+    /** Returns the owner name, the timeout and the namespace with which the client opens its sessions. */
+    SessionOptions sessionOptions();
 
     /** Returns how long a blocking operation without a timeout of its own waits for the backend. */
     Duration operationTimeout();
-
-    /**
-     * Returns the key of a recipe that is a queue: {@code /locks/orders} for the lock {@code orders}. See
-     * {@link RecipeKeys} for the form.
-     *
-     * @param root the key above all names of this kind of recipe
-     * @throws InvalidKeyException if the name breaks the grammar of keys, or leaves no room for tickets
-     */
-    default Key key(Key root, String name) {
-        return key(root, name, "");
-    }
-
-    /**
-     * Returns the key of a recipe that has its queues below that key. Otherwise like {@link #key(Key, String)}.
-     *
-     * @param longestPath the longest path from that key to a queue, with a leading slash
-     */
-    Key key(Key root, String name, String longestPath);
 
     // ---- the backend
 
@@ -88,38 +64,6 @@ public interface RecipeContext extends RecipeHost {
      *     {@link OutcomeUnknownException}
      */
     <T> CompletableFuture<T> call(Function<Session, CompletableFuture<T>> operation);
-
-    /**
-     * Changes an entry by compare-and-set: reads it, asks a function, commits, and repeats if another client was
-     * faster. Cancelling the future stops further attempts.
-     *
-     * @param change may run several times, on the event loop. If it throws, the future fails with that exception
-     */
-    default <T> CompletableFuture<T> update(Key key, Function<Optional<Entry>, Update<T>> change) {
-        return update(key, Runnable::run, change);
-    }
-
-    /** Changes an entry as {@link #update(Key, Function)} does, and runs the function on an executor. */
-    default <T> CompletableFuture<T> update(Key key, Executor executor, Function<Optional<Entry>, Update<T>> change) {
-        requireNonNull(key, "key");
-        requireNonNull(executor, "executor");
-        requireNonNull(change, "change");
-        CompletableFuture<T> result = new CompletableFuture<>();
-        Update.run(this, key, Read.SYNCED, executor, change, result);
-        return result;
-    }
-
-    /**
-     * Watches a key and everything below it, from session to session, until the watcher or the client is closed.
-     *
-     * @param kind the kind of recipe for messages, such as {@code group}
-     * @throws SessionClosedException if the client is closed
-     */
-    default <T> Watcher<T> watch(String kind, String name, Key key, Projection<T> projection) {
-        CachingWatcher<T> watcher = new CachingWatcher<>(this, kind, name, key, projection);
-        watcher.begin();
-        return watcher;
-    }
 
     // ---- blocking
 
@@ -205,14 +149,13 @@ public interface RecipeContext extends RecipeHost {
      */
     default <T extends @Nullable Object> CompletableFuture<T> onCallbackExecutor(CompletableFuture<T> future) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        var unused = future.whenComplete((value, failure) ->
-                CallbackExecutor.complete(callbackExecutor()::executeNow, () -> {
-                    if (failure == null) {
-                        result.complete(value);
-                    } else {
-                        result.completeExceptionally(Failures.cause(failure));
-                    }
-                }));
+        future.whenComplete((value, failure) -> CallbackExecutor.complete(callbackExecutor()::executeNow, () -> {
+            if (failure == null) {
+                result.complete(value);
+            } else {
+                result.completeExceptionally(Failures.cause(failure));
+            }
+        }));
         return result;
     }
 
@@ -253,25 +196,25 @@ public interface RecipeContext extends RecipeHost {
     RecipeContext forParts();
 
     /**
-     * Refuses to begin something that would outlive the client.
+     * Refuses to begin something that would outlive the client, such as a recipe that works in the background.
      *
      * @throws SessionClosedException if the client has begun to close. In a context {@linkplain #forParts() for parts},
      *     only once it {@linkplain #isClosed() is closed}
      */
-    void ensureOpen();
+    void ensureNotClosing();
 
     /** Returns whether the client has stopped its recipes and takes no more operations. */
     boolean isClosed();
 
     /**
-     * Refuses to use a passive recipe on a closed client. Unlike {@link #ensureOpen()}, this method still succeeds
-     * while the client is closing, so that a task can finish within its close timeout.
+     * Refuses to use a passive recipe on a closed client. Unlike {@link #ensureNotClosing()}, this method still
+     * succeeds while the client is closing, so that a task can finish within its close timeout.
      *
      * @throws SessionClosedException if the client {@linkplain #isClosed() is closed}
      */
     default void ensureNotClosed() {
         if (isClosed()) {
-            ensureOpen();
+            ensureNotClosing();
         }
     }
 

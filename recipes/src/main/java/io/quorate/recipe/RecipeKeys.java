@@ -1,7 +1,11 @@
 package io.quorate.recipe;
 
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.CommitFailedException.Reason;
+import io.quorate.ForAuthors;
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.spi.Session;
@@ -21,6 +25,7 @@ import java.util.stream.Stream;
  * The lock {@code orders/42} is the queue {@code /locks/orders~/42}. A {@code ~} in a name is written {@code ~0}, and
  * {@code ~1} marks a segment that would otherwise read as a ticket.
  */
+@ForAuthors
 public final class RecipeKeys {
 
     private RecipeKeys() {}
@@ -48,16 +53,55 @@ public final class RecipeKeys {
     }
 
     /**
+     * Returns the key of a recipe that is a queue: {@code /locks/orders} for the lock {@code orders}.
+     *
+     * @param recipe the key above all names of a recipe
+     * @throws InvalidKeyException if the name breaks the grammar of keys, or leaves no room for tickets
+     */
+    public static Key ofQueue(RecipeHost host, Key recipe, String name) {
+        return ofQueue(host, recipe, name, "");
+    }
+
+    /**
+     * Returns the key of a recipe that has its queues below that key. Otherwise like {@link #ofQueue(RecipeHost, Key,
+     * String)}.
+     *
+     * @param longestPath the longest path from that key to a queue, with a leading slash
+     */
+    public static Key ofQueue(RecipeHost host, Key recipe, String name, String longestPath) {
+        requireNonNull(recipe, "recipe");
+        requireNonNull(name, "name");
+        Key namespace = host.context().sessionOptions().namespace();
+        ensureRoomForTickets(namespace, name, recipe + "/" + name + longestPath);
+        Key key = of(recipe, name);
+        ensureRoomForTickets(namespace, name, key + longestPath);
+        return key;
+    }
+
+    /** The caller sees neither the namespace above a queue nor the tickets below it, so the message names the name. */
+    private static void ensureRoomForTickets(Key namespace, String name, String queue) {
+        int depth = namespace.segments().size() + queue.split("/", -1).length;
+        int bytes = (namespace.isRoot() ? 0 : namespace.sizeInBytes())
+                + Bytes.utf8(queue).size()
+                + "/".length()
+                + TicketName.MAX_LENGTH;
+        if (depth > Key.MAX_DEPTH || bytes > Key.MAX_BYTES) {
+            throw new InvalidKeyException(
+                    name, "the name is too long, it leaves no room for the tickets of its queue", 0);
+        }
+    }
+
+    /**
      * Returns the key of a queue whose name may be any text, such as a business key. A name that
-     * {@link RecipeContext#key(Key, String)} accepts has that key. Any other one is escaped into one segment that ends
-     * with {@code ~2}.
+     * {@link #ofQueue(RecipeHost, Key, String)} accepts has that key. Any other one is escaped into one segment that
+     * ends with {@code ~2}.
      *
      * @param recipe the key above all names of a recipe
      * @throws InvalidKeyException if the name is empty
      */
     public static Key ofAnyName(RecipeContext context, Key recipe, String name) {
         try {
-            return context.key(recipe, name);
+            return ofQueue(context, recipe, name);
         } catch (InvalidKeyException e) {
             if (name.isEmpty()) {
                 throw e;

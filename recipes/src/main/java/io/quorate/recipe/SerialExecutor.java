@@ -2,6 +2,7 @@ package io.quorate.recipe;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.ForAuthors;
 import io.quorate.internal.EscapingLogger;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -18,6 +19,7 @@ import org.slf4j.Logger;
  * executor refuses to run them, the callbacks wait and run with the next one. The caller that submits a callback never
  * sees a failure of the user's code.
  */
+@ForAuthors
 public final class SerialExecutor implements Executor {
 
     private static final Logger log = EscapingLogger.of(SerialExecutor.class);

@@ -2,6 +2,7 @@ package io.quorate.recipe;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.ForAuthors;
 import io.quorate.QuorateException;
 import io.quorate.SessionClosedException;
 import io.quorate.SessionExpiredException;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to its executor, except for {@link #lastFailure()}.
  */
+@ForAuthors
 public final class SessionLoop {
 
     private final RecipeContext context;
@@ -57,7 +59,7 @@ public final class SessionLoop {
         }
         isConnecting = true;
         timer.cancel();
-        var unused = context.session()
+        context.session()
                 .whenComplete((session, failure) -> executor.execute(() -> {
                     isConnecting = false;
                     if (isClosed) {

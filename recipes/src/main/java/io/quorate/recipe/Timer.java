@@ -2,6 +2,7 @@ package io.quorate.recipe;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.ForAuthors;
 import io.quorate.Subscription;
 import io.quorate.internal.Durations;
 import io.quorate.spi.Session;
@@ -11,6 +12,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiFunction;
 
 /** Runs one task after a delay. Setting the timer again replaces the task. Confined to its executor. */
+@ForAuthors
 public final class Timer {
 
     private final BiFunction<Duration, Runnable, Subscription> scheduler;

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Entry;
+import io.quorate.ForAuthors;
 import io.quorate.Guard;
 import io.quorate.Key;
 import io.quorate.spi.Read;
@@ -18,11 +19,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The decision of one attempt of {@link RecipeContext#update}: what becomes of the entry, and what the caller receives.
- * Immutable.
+ * The decision of one attempt of {@link #run}: what becomes of the entry, and what the caller receives. Immutable.
  *
  * @param <T> the result
  */
+@ForAuthors
 public final class Update<T> {
 
     private final @Nullable Bytes value;
@@ -65,16 +66,37 @@ public final class Update<T> {
                 result);
     }
 
+    /**
+     * Changes an entry by compare-and-set: reads it, asks a function, commits, and repeats if another client was
+     * faster. The future completes on the event loop. Cancelling it stops further attempts.
+     *
+     * @param change may run several times, on the event loop. If it throws, the future fails with that exception
+     */
+    public static <T> CompletableFuture<T> run(RecipeHost host, Key key, Function<Optional<Entry>, Update<T>> change) {
+        return run(host, key, Runnable::run, change);
+    }
+
+    /** Changes an entry as {@link #run(RecipeHost, Key, Function)} does, and runs the function on an executor. */
+    public static <T> CompletableFuture<T> run(
+            RecipeHost host, Key key, Executor executor, Function<Optional<Entry>, Update<T>> change) {
+        requireNonNull(key, "key");
+        requireNonNull(executor, "executor");
+        requireNonNull(change, "change");
+        CompletableFuture<T> result = new CompletableFuture<>();
+        attempt(host.context(), key, Read.SYNCED, executor, change, result);
+        return result;
+    }
+
     /** Reads, decides and commits until no other client was faster, or until the result is cancelled. */
-    static <T> void run(
+    private static <T> void attempt(
             RecipeContext context,
             Key key,
             Read mode,
             Executor executor,
             Function<Optional<Entry>, Update<T>> change,
             CompletableFuture<T> result) {
-        Consumer<Read> repeat = next -> run(context, key, next, executor, change, result);
-        var unused = context.call(session -> session.get(key, mode))
+        Consumer<Read> repeat = next -> attempt(context, key, next, executor, change, result);
+        context.call(session -> session.get(key, mode))
                 .thenComposeAsync(
                         found -> result.isDone()
                                 ? CompletableFuture.<Void>completedFuture(null)

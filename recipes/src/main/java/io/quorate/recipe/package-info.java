@@ -1,6 +1,7 @@
 /**
  * The base of all recipes, for the built-in ones and for yours. An application that only uses recipes needs nothing
- * from here but {@link io.quorate.recipe.RecipeState}.
+ * from here but the three stable types: {@link io.quorate.recipe.RecipeHost}, {@link io.quorate.recipe.RecipeHandle}
+ * and {@link io.quorate.recipe.RecipeState}.
  *
  * <ul>
  *   <li>{@link io.quorate.recipe.RecipeContext} connects a recipe to its client: sessions, threads, time and events.
@@ -14,7 +15,9 @@
  * recipe's <i>serial executor</i> has no thread: it runs one task at a time on whichever thread submits one, so the
  * recipe's state needs no lock. The client's <i>callback executor</i> runs the user's code.
  */
+@ForAuthors
 @NullMarked
 package io.quorate.recipe;
 
+import io.quorate.ForAuthors;
 import org.jspecify.annotations.NullMarked;

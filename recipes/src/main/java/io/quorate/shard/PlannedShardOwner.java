@@ -101,7 +101,7 @@ final class PlannedShardOwner extends Recipe implements ShardOwner {
     private Bytes note() {
         int weight = isHandingOver || isWatchRefused ? 0 : settings.weight();
         return ShardMember.note(
-                context().ownerName(),
+                context().sessionOptions().ownerName(),
                 settings.shards(),
                 weight,
                 settings.returnGrace(),
@@ -191,7 +191,7 @@ final class PlannedShardOwner extends Recipe implements ShardOwner {
 
     /** Shows later members with the same name that this one is alive, see {@link Succession}. */
     private void acknowledgeNamesakes() {
-        String own = context().ownerName();
+        String own = context().sessionOptions().ownerName();
         for (ShardMember member : view.members()) {
             if (self() != 0
                     && member.joined() > Math.max(self(), acknowledged)
@@ -255,7 +255,7 @@ final class PlannedShardOwner extends Recipe implements ShardOwner {
 
     private void leave(ServedShard shard) {
         if (!shard.isLeaving()) {
-            var unused = shard.leave().thenRunAsync(() -> left(shard), serialExecutor());
+            shard.leave().thenRunAsync(() -> left(shard), serialExecutor());
         }
     }
 
@@ -321,7 +321,7 @@ final class PlannedShardOwner extends Recipe implements ShardOwner {
         failures.close();
         sessionState.close();
         served.values().forEach(this::leave);
-        var unused = CompletableFuture.allOf(
+        CompletableFuture.allOf(
                         served.values().stream().map(ServedShard::whenStopped).toArray(CompletableFuture<?>[]::new))
                 .thenAccept(tasksEnded::complete);
         finishIfAllLeft();
@@ -330,7 +330,7 @@ final class PlannedShardOwner extends Recipe implements ShardOwner {
     private void finishIfAllLeft() {
         if (served.isEmpty()) {
             watch.close();
-            var unused = membership.close().thenAccept(entriesGone::complete);
+            membership.close().thenAccept(entriesGone::complete);
         }
     }
 
@@ -397,7 +397,7 @@ final class PlannedShardOwner extends Recipe implements ShardOwner {
 
         @Override
         public void onClosed(QuorateException cause) {
-            var unused = closeAsync();
+            closeAsync();
         }
     }
 }

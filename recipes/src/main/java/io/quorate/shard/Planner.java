@@ -223,7 +223,7 @@ final class Planner {
             vacancy = seen;
         }
         reservations.update(plan, view.members());
-        Duration left = context.sessionTimeout().minusNanos(ticker.nanos() - seen.sinceNanos());
+        Duration left = context.sessionOptions().timeout().minusNanos(ticker.nanos() - seen.sinceNanos());
         if (left.compareTo(Duration.ZERO) > 0) {
             vacancyTimer.set(left, this::changed);
         } else if (reservations.expired().containsAll(absent)) {
@@ -236,7 +236,7 @@ final class Planner {
         return false;
     }
 
-    /** Replaces the entry that the watch has shown. {@link RecipeContext#update} would read it first. */
+    /** Replaces the entry that the watch has shown. {@link io.quorate.recipe.Update#run} would read it first. */
     private void commit(Plan next) {
         Bytes value = reservations.withRemainingTimes(next).format();
         Commit commit = view.planEntry()
@@ -244,7 +244,7 @@ final class Planner {
                 .orElseGet(() -> Commit.builder().create(planKey, value))
                 .build();
         isCommitting = true;
-        var unused = context.call(session -> session.commit(commit))
+        context.call(session -> session.commit(commit))
                 .whenComplete((result, failure) -> serialExecutor.execute(() -> {
                     isCommitting = false;
                     if (isClosed || failure == null || Failures.of(failure) instanceof CommitFailedException) {

@@ -1,5 +1,6 @@
 package io.quorate.shard;
 
+import io.quorate.Incubating;
 import io.quorate.leader.Leadership;
 
 /**
@@ -8,6 +9,7 @@ import io.quorate.leader.Leadership;
  * <p>Each shard keeps the promises of {@link Leadership}: while {@link #isHeld()} is true, no other instance owns the
  * shard, and the token is greater than that of every earlier owner.
  */
+@Incubating
 public interface Shard extends Leadership {
 
     /** Returns the number of the shard, counted from 0. */

@@ -2,6 +2,7 @@ package io.quorate.shard;
 
 import io.quorate.Key;
 import io.quorate.recipe.RecipeContext;
+import io.quorate.recipe.RecipeKeys;
 
 /** The keys of a service with shards. */
 final class ShardKeys {
@@ -25,7 +26,7 @@ final class ShardKeys {
     }
 
     static ShardKeys of(RecipeContext context, String name) {
-        return new ShardKeys(context.key(ShardOwner.ROOT, name, LONGEST_PATH));
+        return new ShardKeys(RecipeKeys.ofQueue(context, ShardOwner.ROOT, name, LONGEST_PATH));
     }
 
     /** Returns the key above all others. */

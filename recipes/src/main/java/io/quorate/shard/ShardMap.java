@@ -1,5 +1,6 @@
 package io.quorate.shard;
 
+import io.quorate.Incubating;
 import io.quorate.lease.Contender;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.zip.CRC32;
  * @param owners for each shard the instance that owns it, or is about to; empty while there is none. No shards at all
  *     if no instance has ever served them
  */
+@Incubating
 public record ShardMap(long revision, List<Optional<Contender>> owners) {
 
     /** Copies the list. */

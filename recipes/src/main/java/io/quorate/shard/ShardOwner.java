@@ -3,18 +3,20 @@ package io.quorate.shard;
 import static io.quorate.internal.Printable.printable;
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.Incubating;
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.SessionClosedException;
 import io.quorate.Watcher;
-import io.quorate.internal.Durations;
 import io.quorate.leader.LeaderElection;
 import io.quorate.lease.AsyncLeaseTask;
 import io.quorate.lease.LeaseTask;
+import io.quorate.recipe.CachingWatcher;
 import io.quorate.recipe.Projection;
 import io.quorate.recipe.RecipeHandle;
 import io.quorate.recipe.RecipeHost;
 import io.quorate.recipe.RecipeState;
+import io.quorate.spi.kit.Bounds;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -46,6 +48,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Safe for use by many threads.
  */
+@Incubating
 public interface ShardOwner extends RecipeHandle {
 
     /** The key above all services with shards. */
@@ -71,7 +74,7 @@ public interface ShardOwner extends RecipeHandle {
      */
     static Watcher<ShardMap> watch(RecipeHost host, String name) {
         ShardKeys keys = ShardKeys.of(host.context(), name);
-        return host.context().watch("shards", name, keys.root(), new ShardMapProjection(keys));
+        return CachingWatcher.start(host, "shards", name, keys.root(), new ShardMapProjection(keys));
     }
 
     /**
@@ -82,7 +85,7 @@ public interface ShardOwner extends RecipeHandle {
     static Watcher<SortedMap<String, ShardMap>> watchAll(RecipeHost host) {
         Projection<SortedMap<String, ShardMap>> all =
                 Projection.byName(ROOT, service -> new ShardMapProjection(new ShardKeys(service)));
-        return host.context().watch("all shards", ROOT.toString(), ROOT, all);
+        return CachingWatcher.start(host, "all shards", ROOT.toString(), ROOT, all);
     }
 
     /**
@@ -201,7 +204,7 @@ public interface ShardOwner extends RecipeHandle {
          * serves them.
          */
         public Builder returnGrace(Duration grace) {
-            this.returnGrace = Durations.requireBetween("return grace", grace, Duration.ZERO, MAX_TIME);
+            this.returnGrace = Bounds.requireBetween("the return grace", grace, Duration.ZERO, MAX_TIME);
             return this;
         }
 
@@ -210,7 +213,7 @@ public interface ShardOwner extends RecipeHandle {
          * {@link ShardOwner#close()} can take twice this time.
          */
         public Builder closeTimeout(Duration timeout) {
-            this.closeTimeout = Durations.requireBetween("close timeout", timeout, Duration.ZERO, MAX_TIME);
+            this.closeTimeout = Bounds.requireBetween("the close timeout", timeout, Duration.ZERO, MAX_TIME);
             return this;
         }
 
@@ -220,7 +223,7 @@ public interface ShardOwner extends RecipeHandle {
          * value. It does not double while the tasks fail on all instances.
          */
         public Builder failurePause(Duration pause) {
-            this.failurePause = Durations.requireBetween("failure pause", pause, Duration.ofMillis(1), MAX_TIME);
+            this.failurePause = Bounds.requireBetween("the failure pause", pause, Duration.ofMillis(1), MAX_TIME);
             return this;
         }
 
@@ -232,7 +235,7 @@ public interface ShardOwner extends RecipeHandle {
          * @throws SessionClosedException if the client is closed
          */
         public ShardOwner build(RecipeHost host) {
-            host.context().ensureOpen();
+            host.context().ensureNotClosing();
             if (task == null) {
                 throw new IllegalStateException(
                         printable("the owner of shards of '" + name + "' has no task; call task or asyncTask"));

@@ -17,7 +17,9 @@
  *   /shards/NAME/owners/17/TICKET   the owner of shard 17, followed by the next one
  * </pre>
  */
+@Incubating
 @NullMarked
 package io.quorate.shard;
 
+import io.quorate.Incubating;
 import org.jspecify.annotations.NullMarked;

@@ -2,12 +2,16 @@ package io.quorate.spi;
 
 import io.quorate.AccessDeniedException;
 import io.quorate.BackendUnavailableException;
+import io.quorate.ForAuthors;
 import io.quorate.SessionId;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * A coordination service, seen through sessions.
+ *
+ * <p>An application creates a backend, opens clients on it, and closes it. That use is stable. Implementing this
+ * interface is {@linkplain ForAuthors for authors}.
  *
  * <p>Implementations are thread-safe. Creating a backend starts nothing; threads and connections begin with the first
  * {@link #open(SessionOptions)} and end with {@link #close()}. Threads should also end by themselves soon after the
@@ -27,9 +31,11 @@ public interface Backend extends AutoCloseable {
      * @throws IllegalArgumentException if the session timeout lies outside of {@link #capabilities()}
      * @throws IllegalStateException if this backend is closed
      */
+    @ForAuthors
     CompletableFuture<Session> open(SessionOptions options);
 
     /** Returns the limits and properties of this backend; a constant that needs no connection. */
+    @ForAuthors
     Capabilities capabilities();
 
     /**

@@ -1,5 +1,6 @@
 package io.quorate.spi;
 
+import io.quorate.ForAuthors;
 import java.net.URI;
 import java.util.Set;
 
@@ -8,6 +9,7 @@ import java.util.Set;
  *
  * <p>Providers are found through {@link java.util.ServiceLoader} and need a public constructor without parameters.
  */
+@ForAuthors
 public interface BackendProvider {
 
     /** Returns the URI schemes that this provider understands, in lower case. */

@@ -1,5 +1,6 @@
 package io.quorate.spi;
 
+import io.quorate.ForAuthors;
 import io.quorate.Key;
 import java.time.Instant;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
  * The optional help of a backend for backups. A session offers it through {@link Session#unwrap}. Without it, a backup
  * holds the whole namespace in memory. Any thread may call the methods.
  */
+@ForAuthors
 public interface BackupSupport {
 
     /** Begins an export of the session's namespace; empty if the backend can only take a snapshot. */

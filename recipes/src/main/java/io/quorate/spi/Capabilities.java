@@ -4,6 +4,7 @@ import static io.quorate.internal.Printable.printable;
 
 import io.quorate.Bytes;
 import io.quorate.Commit;
+import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.Op;
 import io.quorate.TooLargeException;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param minSessionTimeout the shortest session timeout that can be asked for
  * @param maxSessionTimeout the longest session timeout that can be asked for
  */
+@ForAuthors
 public record Capabilities(
         int maxValueBytes, int maxCommitSize, Duration minSessionTimeout, Duration maxSessionTimeout) {
 

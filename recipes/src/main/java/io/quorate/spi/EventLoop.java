@@ -1,5 +1,6 @@
 package io.quorate.spi;
 
+import io.quorate.ForAuthors;
 import io.quorate.Subscription;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Once the session has ended and its listeners have been called, the event loop takes no more tasks: every method
  * then throws {@link java.util.concurrent.RejectedExecutionException}.
  */
+@ForAuthors
 public interface EventLoop extends Executor {
 
     /** Runs the task on the event loop, after everything that was handed over before. */

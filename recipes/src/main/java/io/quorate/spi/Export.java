@@ -2,6 +2,7 @@ package io.quorate.spi;
 
 import io.quorate.BackendUnavailableException;
 import io.quorate.Entry;
+import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.internal.Printable;
 import java.util.Collections;
@@ -18,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Any thread may call the methods. Ask for the next page only after the last one has arrived.
  */
+@ForAuthors
 public interface Export extends AutoCloseable {
 
     /**

@@ -1,5 +1,6 @@
 package io.quorate.spi;
 
+import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.SessionId;
 import io.quorate.Subscription;
@@ -11,6 +12,7 @@ import java.util.function.Consumer;
  * Forwards everything but the operations to another session: its identity, state, time, watches and end. The subclass
  * implements each operation, so that none is passed on by oversight.
  */
+@ForAuthors
 public abstract class ForwardingSession implements Session {
 
     /** The wrapped session. */

@@ -5,6 +5,7 @@ import static io.quorate.internal.Printable.printable;
 import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
 import io.quorate.Entry;
+import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.internal.Printable;
 import java.nio.charset.StandardCharsets;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param source identifies the backup or the move that has led to this state
  * @param location the new place of data that moves; empty otherwise
  */
+@ForAuthors
 public record Generation(State state, long offset, long start, String source, String location) {
 
     /** The key of the entry in each namespace. */

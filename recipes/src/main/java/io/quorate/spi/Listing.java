@@ -1,6 +1,7 @@
 package io.quorate.spi;
 
 import io.quorate.Entry;
+import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.internal.Printable;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.List;
  * @param keys the children's keys
  * @param entries the children themselves, in the same order; empty if the listing was asked for {@link Content#KEYS}
  */
+@ForAuthors
 public record Listing(Key parent, boolean parentExists, List<Key> keys, List<Entry> entries) {
 
     /** Copies the lists. */

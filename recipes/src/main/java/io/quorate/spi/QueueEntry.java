@@ -2,6 +2,7 @@ package io.quorate.spi;
 
 import static io.quorate.internal.Printable.printable;
 
+import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.internal.Printable;
 
@@ -11,6 +12,7 @@ import io.quorate.internal.Printable;
  * @param key the ticket's key, unique for ever
  * @param name the last segment of the key, taken apart
  */
+@ForAuthors
 public record QueueEntry(Key key, TicketName name) {
 
     /** Checks that the name belongs to the key. */

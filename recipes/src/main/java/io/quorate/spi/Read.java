@@ -1,6 +1,9 @@
 package io.quorate.spi;
 
+import io.quorate.ForAuthors;
+
 /** How fresh a read must be. */
+@ForAuthors
 public enum Read {
     /** Linearizable: sees every commit that was acknowledged to anyone before the call. */
     LATEST,

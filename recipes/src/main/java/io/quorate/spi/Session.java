@@ -6,6 +6,7 @@ import io.quorate.Commit;
 import io.quorate.CommitFailedException;
 import io.quorate.CommitResult;
 import io.quorate.Entry;
+import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.SessionClosedException;
@@ -43,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  * was in flight then fails with {@link OutcomeUnknownException} if the backend could not learn its outcome. The state
  * is published before any operation fails and any watch ends because of it.
  */
+@ForAuthors
 public interface Session extends AutoCloseable {
 
     /** Returns the identity that the backend gave this session. */

@@ -2,6 +2,7 @@ package io.quorate.spi;
 
 import static io.quorate.internal.Printable.printable;
 
+import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.internal.Printable;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import java.time.Duration;
  *
  * <p>Immutable; made by a {@linkplain #builder builder}.
  */
+@ForAuthors
 public final class SessionOptions {
 
     /** The default of {@link #timeout()}: 15 seconds. */

@@ -1,6 +1,7 @@
 package io.quorate.spi;
 
 import io.quorate.Entry;
+import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.internal.Printable;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.Optional;
  * @param revision a revision at which exactly these entries existed; at least that of every entry
  * @param entries all entries at or below the prefix, ordered by key
  */
+@ForAuthors
 public record Snapshot(Key prefix, long revision, List<Entry> entries) {
 
     /** Copies the list. */

@@ -1,11 +1,14 @@
 package io.quorate.spi;
 
+import io.quorate.ForAuthors;
+
 /**
  * A source of elapsed time, the only one that recipes know.
  *
  * <p>Readings never decrease and are comparable with each other only, by their difference.
  */
 @FunctionalInterface
+@ForAuthors
 public interface Ticker {
 
     /** Returns the current reading in nanoseconds. May be called by any thread. */

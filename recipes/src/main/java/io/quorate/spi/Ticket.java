@@ -1,5 +1,6 @@
 package io.quorate.spi;
 
+import io.quorate.ForAuthors;
 import io.quorate.Guard;
 import io.quorate.Key;
 import io.quorate.SessionId;
@@ -18,6 +19,7 @@ import java.util.List;
  *     only shrinks. If the connection was lost before the ticket arrived, the list may contain only those that still
  *     exist. The ticket itself may have been deleted before the others left, so read it before you rely on the list.
  */
+@ForAuthors
 public record Ticket(Key queue, QueueEntry place, long revision, SessionId owner, List<QueueEntry> ahead) {
 
     /** Copies the list. */

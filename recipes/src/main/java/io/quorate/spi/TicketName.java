@@ -5,6 +5,7 @@ import static io.quorate.internal.TicketSyntax.MAX_LABEL;
 import static io.quorate.internal.TicketSyntax.SEQUENCE_CHARACTERS;
 import static io.quorate.internal.TicketSyntax.consistsOf;
 
+import io.quorate.ForAuthors;
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.internal.TicketSyntax;
@@ -23,6 +24,7 @@ import java.util.Optional;
  *     its own ticket.
  * @param sequence the place in the queue; see {@link #FIFO}
  */
+@ForAuthors
 public record TicketName(String label, String id, int sequence) {
 
     /**

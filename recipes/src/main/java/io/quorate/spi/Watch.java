@@ -1,9 +1,11 @@
 package io.quorate.spi;
 
+import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.Subscription;
 
 /** A watch that is being served. */
+@ForAuthors
 public interface Watch extends Subscription {
 
     /** Returns the key that was given. */

@@ -1,6 +1,7 @@
 package io.quorate.spi;
 
 import io.quorate.Entry;
+import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.internal.Printable;
 import java.util.LinkedHashMap;
@@ -19,6 +20,7 @@ import java.util.Optional;
  *     up for them: this is information, not a call for action.
  * @param changes the differences, each key at most once; empty only in an initial batch or one after a gap
  */
+@ForAuthors
 public record WatchBatch(long revision, boolean initial, boolean gap, List<Change> changes) {
 
     /** Copies the list. */

@@ -2,6 +2,7 @@ package io.quorate.spi;
 
 import io.quorate.AccessDeniedException;
 import io.quorate.BackendUnavailableException;
+import io.quorate.ForAuthors;
 import io.quorate.QuorateException;
 import io.quorate.SessionClosedException;
 import io.quorate.SessionExpiredException;
@@ -13,6 +14,7 @@ import io.quorate.SessionExpiredException;
  * and the listener receives the next batch.
  */
 @FunctionalInterface
+@ForAuthors
 public interface WatchListener {
 
     /** Brings the listener's view up to date. Called once per batch, the initial one first. */

@@ -15,9 +15,13 @@
  * is gone. An argument that can be refused locally is refused by throwing from the call itself, before anything is
  * sent.
  *
- * <p>This package knows no recipe and no backend.
+ * <p>This package knows no recipe and no backend. It is for authors, except for the stable types that applications use:
+ * {@code Backend}, {@code Backends}, {@code BackendView}, {@code OpenSession}, {@code SessionEvent} and
+ * {@code SessionState}.
  */
+@ForAuthors
 @NullMarked
 package io.quorate.spi;
 
+import io.quorate.ForAuthors;
 import org.jspecify.annotations.NullMarked;

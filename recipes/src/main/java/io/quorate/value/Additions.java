@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * condition that the number has not changed since. An addition whose commit certainly did not happen takes part in the
  * next round. One whose commit may have happened does not, because it could count twice.
  *
- * <p>This class does not use {@link RecipeContext#update}, which reads before each commit. Without contention, an
- * addition takes one round trip here.
+ * <p>This class does not use {@link io.quorate.recipe.Update#run}, which reads before each commit. Without contention,
+ * an addition takes one round trip here.
  */
 final class Additions {
 

@@ -1,6 +1,7 @@
 package io.quorate.value;
 
 import io.quorate.BackendUnavailableException;
+import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.SessionClosedException;
@@ -22,6 +23,7 @@ import java.util.function.UnaryOperator;
 public interface AtomicValue<T> {
 
     /** The key above all atomic values. */
+    @ForAuthors
     Key ROOT = Key.of("/atomic-values");
 
     /**

@@ -1,6 +1,7 @@
 package io.quorate.value;
 
 import io.quorate.BackendUnavailableException;
+import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.SessionClosedException;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 public interface DistributedAtomicLong extends AtomicValue<Long> {
 
     /** The key above all numbers. */
+    @ForAuthors
     Key ROOT = Key.of("/atomic-longs");
 
     /**

@@ -1,6 +1,7 @@
 package io.quorate.value;
 
 import io.quorate.BackendUnavailableException;
+import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.SessionClosedException;
 import io.quorate.recipe.RecipeHost;
@@ -19,6 +20,7 @@ public interface IdGenerator {
     int BLOCK_SIZE = 1024;
 
     /** The key above all generators. */
+    @ForAuthors
     Key ROOT = Key.of("/ids");
 
     /**

@@ -12,6 +12,7 @@ import io.quorate.Key;
 import io.quorate.Op;
 import io.quorate.TimeoutExceededException;
 import io.quorate.Watcher;
+import io.quorate.recipe.CachingWatcher;
 import io.quorate.recipe.Failures;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.Update;
@@ -165,7 +166,7 @@ class StoredValue<T> implements AtomicValue<T> {
     @Override
     public CompletableFuture<T> updateAndGetAsync(UnaryOperator<T> update) {
         requireNonNull(update, "update");
-        return cancellable(context.update(key, context.callbackExecutor(), entry -> {
+        return cancellable(Update.run(context, key, context.callbackExecutor(), entry -> {
             T after = update.apply(state(entry).value());
             return Update.put(encode(after), after);
         }));
@@ -174,13 +175,13 @@ class StoredValue<T> implements AtomicValue<T> {
     /** Returns a future for the user that completes on the callback executor and passes a cancellation on. */
     final <R> CompletableFuture<R> cancellable(CompletableFuture<R> operation) {
         CompletableFuture<R> result = context.onCallbackExecutor(operation);
-        var unused = result.whenComplete((value, failure) -> operation.cancel(false));
+        result.whenComplete((value, failure) -> operation.cancel(false));
         return result;
     }
 
     @Override
     public Watcher<Versioned<T>> watch() {
-        return context.watch("value", name, key, new ValueProjection<>(key, this::state));
+        return CachingWatcher.start(context, "value", name, key, new ValueProjection<>(key, this::state));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.quorate.job;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.support.Seeds;
 import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.Instant;
@@ -210,7 +211,7 @@ final class CronScheduleTest {
     })
     void dueTimesAreThoseOfTheDefinition(ZoneId zone, LocalDate change) {
         Random random = new Random(change.toEpochDay());
-        for (int i = 0; i < 300; i++) {
+        for (int i = 0; i < Seeds.count(300); i++) {
             List<Integer> minutes = some(random, 60, 3);
             List<Integer> hours =
                     random.nextInt(4) == 0 ? IntStream.range(0, 24).boxed().toList() : some(random, 24, 6);

@@ -35,7 +35,7 @@ final class JobSteps {
     /** Returns an instance that started at noon. */
     static DueTimes instance(Schedule schedule, MissedRuns missed) {
         DeployedSchedule deployed = new DeployedSchedule(schedule);
-        var unused = deployed.started(NOON);
+        deployed.started(NOON);
         return new DueTimes(deployed, settings(missed));
     }
 

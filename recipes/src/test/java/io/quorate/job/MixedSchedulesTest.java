@@ -123,7 +123,11 @@ final class MixedSchedulesTest {
         DueTimes other = instance(EACH_MINUTE, MissedRuns.LATEST);
         JobRecord deleted = succeed(other, succeed(other, NEW_JOB, 1, at(1, 0)), 2, at(2, 0));
         for (Instant now : List.of(at(2, 30), at(3, 10))) {
-            var unused = leads ? lead(minutely, deleted, now) : offer(minutely, deleted, now);
+            if (leads) {
+                lead(minutely, deleted, now);
+            } else {
+                offer(minutely, deleted, now);
+            }
         }
 
         JobRecord record = offer(minutely, lead(hourly, JobRecord.beginningAt(at(3, 20)), at(3, 20)), at(3, 30));

@@ -6,6 +6,7 @@ import io.quorate.Bytes;
 import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.SessionId;
+import io.quorate.queue.internal.StoredTask;
 import io.quorate.spi.WatchBatch;
 import io.quorate.spi.WatchBatch.Change;
 import java.time.Duration;

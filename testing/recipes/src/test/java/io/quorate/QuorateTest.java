@@ -206,8 +206,8 @@ final class QuorateTest {
                 .ownerName("orders-1")
                 .sessionTimeout(Duration.ofSeconds(4))
                 .openLazily(new AbsentBackend())) {
-            assertThat(client.context().ownerName()).isEqualTo("orders-1");
-            assertThat(client.context().sessionTimeout()).isEqualTo(Duration.ofSeconds(4));
+            assertThat(client.context().sessionOptions().ownerName()).isEqualTo("orders-1");
+            assertThat(client.context().sessionOptions().timeout()).isEqualTo(Duration.ofSeconds(4));
             assertThat(client.context().operationTimeout()).isEqualTo(Duration.ofSeconds(10));
         }
     }

@@ -386,7 +386,7 @@ final class LeaderDuties {
             proposedBytes += bytes;
         }
         // The round that proves the answers travels with the proposals.
-        boolean unused = beginRound();
+        beginRound();
         return true;
     }
 

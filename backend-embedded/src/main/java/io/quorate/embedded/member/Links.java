@@ -81,7 +81,7 @@ final class Links {
                 protocol.receiver.onMessage(received.connection(), message);
             } else {
                 // Earlier messages of a lost connection, such as the content of a snapshot, still belong to it.
-                boolean unused = protocol.stepAll();
+                protocol.stepAll();
                 take(arrival, protocol, serving);
             }
         }

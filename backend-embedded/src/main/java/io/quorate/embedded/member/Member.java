@@ -289,9 +289,11 @@ public final class Member {
             }
             worked |= serving.run();
             if (worked) {
-                boolean unused = protocol.stepAll();
+                protocol.stepAll();
                 // A storage in memory has already done what this round asked of it; one on a disk reports later.
-                unused = inbox.drain() && protocol.stepAll();
+                if (inbox.drain()) {
+                    protocol.stepAll();
+                }
             }
             if (lifecycle == Lifecycle.STOPPING) {
                 continueStop();
@@ -357,7 +359,7 @@ public final class Member {
         } catch (RuntimeException | VirtualMachineError | LinkageError e) {
             fail(e);
         }
-        boolean unused = runOnce(() -> {});
+        runOnce(() -> {});
     }
 
     /** Halts after a defect or an error such as a lack of memory, because a part of a transaction may be applied. */

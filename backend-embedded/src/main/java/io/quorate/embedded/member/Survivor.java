@@ -170,7 +170,7 @@ public final class Survivor implements Closeable {
                 directory.beginRecovery(index);
                 storage.noteFormat(roster.format());
                 storage.accept(new EpochPromise(epoch, 0, 0, true));
-                LogPoint unused = storage.install(file);
+                storage.install(file);
             }
             storage.markResynchronized();
         }
@@ -180,7 +180,7 @@ public final class Survivor implements Closeable {
     private static void write(StateMachine state, SnapshotFileWriter file) throws IOException {
         try (SnapshotWriter snapshot = state.beginSnapshot()) {
             while (!snapshot.isEnded()) {
-                int unused = snapshot.advance(CHUNK_BYTES);
+                snapshot.advance(CHUNK_BYTES);
                 for (byte[] chunk : snapshot.take()) {
                     if (chunk.length > 0) {
                         SnapshotChunks.write(file, chunk);

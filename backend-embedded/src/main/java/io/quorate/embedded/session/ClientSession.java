@@ -182,7 +182,7 @@ public final class ClientSession implements Session {
         Key absolute = namespace.absolute(queue);
         if (absolute.toString().length() > ALWAYS_HAS_ROOM) {
             // A key that is too long for a ticket below it is refused here and not by the leader.
-            Key unused = absolute.child(new TicketName(label, "0".repeat(32), Integer.MIN_VALUE).toString());
+            absolute.child(new TicketName(label, "0".repeat(32), Integer.MIN_VALUE).toString());
         }
         return absolute;
     }

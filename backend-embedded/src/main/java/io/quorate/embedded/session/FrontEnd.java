@@ -1,6 +1,5 @@
 package io.quorate.embedded.session;
 
-import io.quorate.Subscription;
 import io.quorate.embedded.member.HeapBudget;
 import io.quorate.embedded.member.Lifecycle;
 import io.quorate.embedded.member.Member;
@@ -165,7 +164,7 @@ public final class FrontEnd {
 
     /** Runs a task on the loop after a delay. The ensemble's loop calls this. */
     public void after(Duration delay, Runnable task) {
-        Subscription unused = timers.schedule(Runnable::run, task, delay);
+        timers.schedule(Runnable::run, task, delay);
     }
 
     /** Returns the sessions that are open. */

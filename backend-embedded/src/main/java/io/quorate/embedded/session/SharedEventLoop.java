@@ -75,7 +75,7 @@ final class SharedEventLoop implements ClosableEventLoop {
 
     @Override
     public void join(long millis) throws InterruptedException {
-        boolean unused = ended.await(millis, TimeUnit.MILLISECONDS);
+        ended.await(millis, TimeUnit.MILLISECONDS);
     }
 
     @Override

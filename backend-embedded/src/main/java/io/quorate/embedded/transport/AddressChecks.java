@@ -98,7 +98,7 @@ final class AddressChecks {
     Optional<String> checkAddress(int member, PeerAddress address, String identity) {
         String wanted = address + (identity.isEmpty() ? "" : " with the identity " + identity);
         try {
-            Dialer.Answer unused = network.dialer.probe(member, address, identity);
+            network.dialer.probe(member, address, identity);
             return Optional.empty();
         } catch (RefusedException e) {
             if (e.member() != member) {
@@ -136,7 +136,7 @@ final class AddressChecks {
 
     private Optional<String> failureAt(int member, PeerAddress address) {
         try {
-            Dialer.Answer unused = network.dialer.probe(member, address, "");
+            network.dialer.probe(member, address, "");
             return Optional.empty();
         } catch (IOException e) {
             return Optional.of(String.valueOf(e.getMessage()));

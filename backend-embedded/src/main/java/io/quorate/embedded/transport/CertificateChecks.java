@@ -42,7 +42,7 @@ final class CertificateChecks {
 
     private void askForCertificate(int member) {
         try {
-            Dialer.Answer unused = network.dialer.probe(member);
+            network.dialer.probe(member);
         } catch (IOException e) {
             // This member stored an expired certificate when it refused it.
             log.debug("member {} could not ask member {}", settings.member(), member, e);

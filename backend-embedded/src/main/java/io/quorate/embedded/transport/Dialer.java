@@ -126,7 +126,7 @@ final class Dialer {
     private void giveNotice(int member, PeerAddress address) {
         try {
             if (settings.bootstrapStatus().get() == BootstrapStatus.ESTABLISHED) {
-                Answer unused = visit(member, address, Handshake.Purpose.NOTICE, "");
+                visit(member, address, Handshake.Purpose.NOTICE, "");
             }
         } catch (IOException e) {
             log.debug("member {} could not notify member {}: {}", settings.member(), member, e.toString());

@@ -25,7 +25,7 @@ final class GenerationProbes {
             try {
                 network.threads.startBounded("generation", TcpSettings.MAX_HANDSHAKES, () -> {
                     try {
-                        Dialer.Answer unused = network.dialer.probe(member);
+                        network.dialer.probe(member);
                     } catch (IOException e) {
                         log.debug("member {} did not say whether the cluster was recovered", member, e);
                     } finally {
@@ -43,7 +43,7 @@ final class GenerationProbes {
     /** Calls the members and waits for them. An interrupt ends the wait, and is kept for the caller. */
     static void await(TcpNetwork network, List<Integer> members) {
         try {
-            boolean unused = start(network, members).await(START_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+            start(network, members).await(START_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -195,7 +195,7 @@ final class Handshake {
         }
         if (purpose != Purpose.PROBE) {
             writer.write(PROOF, proof(DIALER, mine, peer, hello, welcome));
-            byte[] unused = expect(reader, ACCEPTED);
+            expect(reader, ACCEPTED);
         }
         int format = Math.min(answer.format(), self.newestFormat());
         return begin(new Established(purpose, peer, answer.bootstrapStatus(), reader, writer, format));
@@ -218,7 +218,7 @@ final class Handshake {
             Marked<BootstrapStatus> standing = readMarked(STATUSES, input, "standing");
             long listHash = input.fixed();
             int format = input.count(Integer.MAX_VALUE);
-            byte[] unused = input.raw(NONCE_BYTES);
+            input.raw(NONCE_BYTES);
             byte[] proof = input.raw(input.count(ClusterKey.PROOF_BYTES));
             input.end();
             if (target != self.id()) {
@@ -317,7 +317,7 @@ final class Handshake {
             int target = input.count(Integer.MAX_VALUE);
             long listHash = input.fixed();
             int format = input.count(Integer.MAX_VALUE);
-            byte[] unused = input.raw(NONCE_BYTES);
+            input.raw(NONCE_BYTES);
             input.end();
             return new Hello(purpose.value(), target, listHash, format, purpose.generation());
         } catch (MalformedDataException e) {

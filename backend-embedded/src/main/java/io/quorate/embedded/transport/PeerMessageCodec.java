@@ -261,7 +261,7 @@ final class PeerMessageCodec {
     /** Checks an address before it gets into the log, where no member could use it. */
     private static void checkAddress(String address) {
         if (!address.isEmpty()) {
-            PeerAddress unused = PeerAddress.parse(address);
+            PeerAddress.parse(address);
         }
     }
 

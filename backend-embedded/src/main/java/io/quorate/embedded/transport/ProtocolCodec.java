@@ -241,7 +241,7 @@ final class ProtocolCodec {
             byte[] payload = input.raw(input.count(TreeLimits.HARD_TXN_BYTES));
             LogRecord record = new LogRecord(recordEpoch, index + i, hash, type, payload);
             if (type != RecordType.TXN) {
-                Roster unused = Roster.EMPTY.after(record);
+                Roster.EMPTY.after(record);
             }
             records.add(record);
             hash = record.hash();

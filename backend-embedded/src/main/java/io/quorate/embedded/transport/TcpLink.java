@@ -128,7 +128,7 @@ final class TcpLink {
     /** Closes the connection after the queued messages. The transport receives nothing more. */
     void close() {
         closedHere = true;
-        boolean unused = silence();
+        silence();
         writer.close();
     }
 

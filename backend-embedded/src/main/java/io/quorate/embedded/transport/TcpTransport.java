@@ -287,7 +287,7 @@ final class TcpTransport implements Transport {
             // The member does not know yet that the connections in this map have ended. Report both events under the
             // lock, so that it learns of the end first, and only once.
             if (replaced != null) {
-                boolean unused = replaced.silence();
+                replaced.silence();
                 reportEnd(replaced);
             }
             arrivals.add(new Waiting(link, new Arrival.Connected(link.member(), link.id), 0));

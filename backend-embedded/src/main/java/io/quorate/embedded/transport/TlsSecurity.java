@@ -176,7 +176,7 @@ public final class TlsSecurity implements PeerSecurity {
                 .map(X509Certificate.class::cast)
                 .toList();
         PeerCertificate shown = PeerCertificate.of(chain.get(0));
-        List<Integer> unused = show(chain);
+        show(chain);
         return new Secured(secured, member -> shown.fits(identity(member)), shown);
     }
 

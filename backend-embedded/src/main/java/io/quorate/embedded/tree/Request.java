@@ -207,7 +207,7 @@ public sealed interface Request {
                 throw new IllegalArgumentException("the root cannot be a queue");
             }
             // The name checks the label and the id.
-            TicketName unused = new TicketName(label, id, 0);
+            new TicketName(label, id, 0);
         }
 
         @Override

@@ -27,8 +27,7 @@ public record MemberChange(Kind kind, int member, String address, String identit
 
     /** Checks that a list can have the result. */
     public MemberChange {
-        MemberList unused = new MemberList(
-                new TreeMap<>(Map.of(member, new MemberList.Entry(MemberList.Part.VOTER, address, identity))));
+        new MemberList(new TreeMap<>(Map.of(member, new MemberList.Entry(MemberList.Part.VOTER, address, identity))));
     }
 
     /** Returns the change as a verb with its object, for the log. */

@@ -1,7 +1,6 @@
 package io.quorate.embedded.zab;
 
 import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
@@ -141,7 +140,7 @@ public record MemberList(SortedMap<Integer, Entry> members) {
     byte[] payload() {
         String text = text();
         ByteBuffer bytes = ByteBuffer.allocate(text.length() * Character.BYTES);
-        CharBuffer unused = bytes.asCharBuffer().put(text);
+        bytes.asCharBuffer().put(text);
         return bytes.array();
     }
 

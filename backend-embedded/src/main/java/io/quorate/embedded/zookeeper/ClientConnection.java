@@ -293,7 +293,7 @@ final class ClientConnection {
     // ---- the handshake
 
     private void connect(RecordInput input) throws IOException {
-        int unusedVersion = input.int32();
+        input.int32();
         long seen = input.int64();
         long timeoutMillis = Math.max(MIN_TIMEOUT_MILLIS, Math.min(MAX_TIMEOUT_MILLIS, input.int32()));
         long id = input.int64();
@@ -485,7 +485,7 @@ final class ClientConnection {
      * at a server.
      */
     private void authenticate(Exchange exchange, RecordInput input) {
-        int unusedType = input.int32();
+        input.int32();
         String scheme = input.text();
         byte[] credentials = input.buffer();
         Optional<Identities> proven = clients.settings()

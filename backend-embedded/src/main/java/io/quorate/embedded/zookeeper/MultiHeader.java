@@ -13,7 +13,7 @@ record MultiHeader(int type, boolean done) {
     static MultiHeader read(RecordInput input) {
         int type = input.int32();
         boolean done = input.flag();
-        int unused = input.int32();
+        input.int32();
         return new MultiHeader(type, done);
     }
 

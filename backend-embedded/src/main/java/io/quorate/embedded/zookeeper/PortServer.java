@@ -151,7 +151,7 @@ public final class PortServer implements AutoCloseable {
                     tls == null
                             ? PendingConnections.LOOPBACK
                             : PendingConnections.withTls(resources.memory().limit()));
-            SelectionKey unused = channel.register(selector, SelectionKey.OP_ACCEPT, clients);
+            channel.register(selector, SelectionKey.OP_ACCEPT, clients);
             members.add(clients);
             addresses.add(bound);
         } catch (IOException | RuntimeException e) {

@@ -104,7 +104,7 @@ final class TlsChannel {
 
     private void shakeHands() throws IOException {
         encrypted.clear();
-        SSLEngineResult unused = engine.wrap(NOTHING, encrypted);
+        engine.wrap(NOTHING, encrypted);
         encrypted.flip();
         if (!flush()) {
             throw new IOException("a client does not read during the handshake");
@@ -132,7 +132,7 @@ final class TlsChannel {
         encrypted.clear();
         SSLEngineResult result = engine.wrap(source, encrypted);
         encrypted.flip();
-        boolean unused = flush();
+        flush();
         if (result.getStatus() == SSLEngineResult.Status.CLOSED && source.hasRemaining()) {
             // Before TLS 1.3, a client that ends its output ends both directions.
             throw new IOException("the client has ended the TLS connection");
@@ -142,13 +142,13 @@ final class TlsChannel {
 
     /** Sends what is encrypted, and returns whether the socket has taken all of it. */
     boolean flush() throws IOException {
-        int unused = channel.write(encrypted);
+        channel.write(encrypted);
         return !encrypted.hasRemaining();
     }
 
     /** Sends TLS's close_notify, if the socket takes it. */
     void end() throws IOException {
         engine.closeOutbound();
-        int unused = write(NOTHING);
+        write(NOTHING);
     }
 }

@@ -99,7 +99,7 @@ final class Fuzzing {
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();
-        int unused = process.waitFor();
+        process.waitFor();
         return Files.readString(output);
     }
 

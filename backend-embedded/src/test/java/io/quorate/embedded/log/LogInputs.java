@@ -18,7 +18,7 @@ public final class LogInputs {
     /** Reads a meta slot with a valid checksum. */
     public static void meta(byte[] input) {
         try {
-            Meta unused = Meta.decode(Names.META_A, sector(input), ZabConfig.NEWEST_FORMAT);
+            Meta.decode(Names.META_A, sector(input), ZabConfig.NEWEST_FORMAT);
         } catch (UnknownFormatException e) {
             // Refused.
         }
@@ -27,7 +27,7 @@ public final class LogInputs {
     /** Reads the header of a segment with a valid checksum. */
     public static void segmentHeader(byte[] input) {
         try {
-            SegmentHeader unused = SegmentHeader.decode(Names.segment(1), sector(input));
+            SegmentHeader.decode(Names.segment(1), sector(input));
         } catch (UnknownFormatException e) {
             // Refused.
         }
@@ -46,7 +46,7 @@ public final class LogInputs {
         for (int at = 0; at + LogRecordCodec.sizeOf(0) <= input.length; at += Long.BYTES) {
             ByteBuffer rest = bytes.slice(at, input.length - at);
             if (codec.isPrefix(rest)) {
-                LogRecordCodec.Stored unused = codec.decode(rest, at);
+                codec.decode(rest, at);
             }
         }
     }
@@ -63,7 +63,7 @@ public final class LogInputs {
         SimulatedDisk disk = new SimulatedDisk();
         disk.put(Names.snapshot(3), content);
         try {
-            SnapshotFormat.Header unused = SnapshotFileReader.verify(disk, Names.snapshot(3));
+            SnapshotFileReader.verify(disk, Names.snapshot(3));
         } catch (IOException | CorruptStorageException | UnknownFormatException e) {
             // Refused.
         }

@@ -30,8 +30,7 @@ public final class SegmentRecords {
                 if (segment.firstIndex() <= from + found.size()) {
                     segment.scan(to);
                     if (segment.lastIndex() >= from + found.size()) {
-                        long unused =
-                                segment.read(from + found.size(), Math.min(to, segment.lastIndex()), ALL_BYTES, found);
+                        segment.read(from + found.size(), Math.min(to, segment.lastIndex()), ALL_BYTES, found);
                     }
                 }
             } catch (NoSuchFileException e) {

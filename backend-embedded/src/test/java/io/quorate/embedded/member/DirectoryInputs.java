@@ -27,7 +27,7 @@ public final class DirectoryInputs {
             }
         };
         try (EnsembleDirectory directory = new EnsembleDirectory(disks, 3, () -> new UUID(1, 2), () -> true)) {
-            UUID unused = directory.open();
+            directory.open();
         } catch (EnsembleMismatchException e) {
             // Refused.
         } catch (IOException e) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.embedded.transport.PeerMessage;
 import io.quorate.embedded.transport.Transport;
 import io.quorate.embedded.zab.MemberChange;
-import io.quorate.support.Gate;
+import io.quorate.support.Full;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The heap and the time that another member can take, and the way back from each limit. */
-@Gate
+@Full
 final class PeerLimitsTest {
 
     private static final int VALUE_BYTES = 256 << 10;

@@ -7,12 +7,14 @@ import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Key;
 import io.quorate.embedded.log.SimulatedDisk;
+import io.quorate.support.Gate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each state in which a member lacks disk space, and the way back. Sizes are in units, of which the reserve has 64. */
+@Gate
 final class SmallVolumeTest {
 
     private static SteppedEnsemble onVolumes(int members, int units) {

@@ -355,7 +355,7 @@ final class StoreRun implements MemberStore.Listener, DurableStore.Runner {
     // ---- the storage's thread
 
     private void perform() throws InterruptedException {
-        boolean unused = store.take(0);
+        store.take(0);
         store.perform();
         DurableRecovery.Found open = found;
         meet(
@@ -373,7 +373,7 @@ final class StoreRun implements MemberStore.Listener, DurableStore.Runner {
 
     private void work() throws InterruptedException {
         do {
-            boolean unused = store.take(0);
+            store.take(0);
             store.perform();
             workBeside();
         } while (failure == null && !closed && (store.take(0) || !beside.isEmpty()));

@@ -71,7 +71,7 @@ final class CommittedSequence {
     private void apply(LogRecord record) {
         lastHash = record.hash();
         try {
-            var unused = oracle.apply(record);
+            oracle.apply(record);
         } catch (PropertyViolated violation) {
             String what = String.valueOf(violation.getMessage());
             violations.add(

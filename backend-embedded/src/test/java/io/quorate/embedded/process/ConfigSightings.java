@@ -22,8 +22,7 @@ final class ConfigSightings {
                                 .distinct()
                                 .toList())
                 .start(quorate);
-        var unused = watcher.onChange(
-                change -> output.accept("! seen " + change.after().revision() + " "
-                        + String.join(",", change.after().value())));
+        watcher.onChange(change -> output.accept("! seen " + change.after().revision() + " "
+                + String.join(",", change.after().value())));
     }
 }

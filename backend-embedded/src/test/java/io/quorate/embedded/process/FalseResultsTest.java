@@ -47,8 +47,7 @@ class FalseResultsTest {
     }
 
     private void commit(Txn txn) {
-        var unused =
-                oracle.apply(new LogRecord(1, oracle.lastIndex() + 1, 0, RecordType.TXN, new TxnCodec().encode(txn)));
+        oracle.apply(new LogRecord(1, oracle.lastIndex() + 1, 0, RecordType.TXN, new TxnCodec().encode(txn)));
     }
 
     private void write(NodeChange... changes) {
@@ -259,7 +258,7 @@ class FalseResultsTest {
 
     private static List<String> terms(String... lines) {
         HeldChecks checks = new HeldChecks();
-        List<Held> unused = checks.checkTerms("p", List.of(lines));
+        checks.checkTerms("p", List.of(lines));
         return checks.violations();
     }
 
@@ -281,7 +280,7 @@ class FalseResultsTest {
 
     private List<String> seen(String... lines) {
         ConfigChecks checks = new ConfigChecks(oracle);
-        long unused = checks.check("p", List.of(lines));
+        checks.check("p", List.of(lines));
         return checks.violations();
     }
 

@@ -276,7 +276,7 @@ final class FaultInjection {
         ensemble.network().heal();
         try (ClusterRecovery recovery = ClusterRecovery.open(ensemble.data(survivor))) {
             pause(SESSION_MILLIS);
-            long unused = recovery.complete();
+            recovery.complete();
         }
         ensemble.start(survivor);
         awaitStatus(survivor, ProcessEnsemble.Status::serves, "does not serve after its recovery");

@@ -119,7 +119,7 @@ final class Flood implements AutoCloseable {
                 if (random.nextBoolean()) {
                     channel.bind(stranger(random));
                 }
-                boolean unused = channel.connect(targets.get(i % targets.size()));
+                channel.connect(targets.get(i % targets.size()));
             } catch (IOException e) {
                 failed.incrementAndGet();
             }

@@ -92,7 +92,7 @@ final class FloodedEnsemble {
         startClients();
         try {
             // Warms up, so that compiled code and caches do not count as growth.
-            double unused = commitsPerSecond(CALM_SECONDS);
+            commitsPerSecond(CALM_SECONDS);
             forgetGaps();
             double before = commitsPerSecond(CALM_SECONDS);
             long gapBefore = checkGaps("before the flood", 0);

@@ -90,7 +90,7 @@ final class MemberChangeFigures {
 
     private static void fill(String addresses, int entries) throws Exception {
         ZooKeeper client = new ZooKeeper(addresses, 30_000, event -> {});
-        String unused = client.create("/written", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+        client.create("/written", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
         List<CompletableFuture<Integer>> pending = new ArrayList<>();
         List<Op> ops = new ArrayList<>();
         for (int i = 0; i < entries; i++) {

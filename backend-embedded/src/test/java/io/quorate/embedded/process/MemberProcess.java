@@ -23,7 +23,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -148,7 +147,7 @@ final class MemberProcess {
     private void read(String number, Key key, Read mode) {
         Session on = session();
         long id = on.id().value();
-        CompletableFuture<?> unused = on.get(key, mode)
+        on.get(key, mode)
                 .whenComplete((entry, failure) ->
                         answer(number, failure == null ? found(id, entry.orElse(null)) : reported(id, failure)));
     }
@@ -156,7 +155,7 @@ final class MemberProcess {
     private void commit(String number, Op op) {
         Session on = session();
         long id = on.id().value();
-        CompletableFuture<?> unused = on.commit(new Commit(List.of(), List.of(op)))
+        on.commit(new Commit(List.of(), List.of(op)))
                 .whenComplete((result, failure) -> answer(
                         number, failure == null ? "committed " + id + " " + result.revision() : reported(id, failure)));
     }
@@ -209,7 +208,12 @@ final class MemberProcess {
                         .guard(lease.guard())
                         .create(key, Bytes.utf8(Long.toString(token)))
                         .build();
-                long revision = quorate.session().join().commit(guarded).join().revision();
+                long revision = quorate.context()
+                        .session()
+                        .join()
+                        .commit(guarded)
+                        .join()
+                        .revision();
                 held.lookFor(lease, Duration.ofMillis(millis));
                 return "locked " + token + " " + revision + " " + held;
             }
@@ -226,7 +230,7 @@ final class MemberProcess {
         for (String key : ConfigSightings.KEYS) {
             update = update.set(key, value);
         }
-        CompletableFuture<?> unused = quorate.configPublisher(ConfigSightings.NAME)
+        quorate.configPublisher(ConfigSightings.NAME)
                 .publishAsync(update)
                 .whenComplete((publication, failure) ->
                         answer(number, failure == null ? "published " + publication.revision() : reported(0, failure)));

@@ -67,7 +67,7 @@ final class PortClient implements AutoCloseable {
             return "found " + open.getSessionId() + " " + stat.getCzxid() + " " + stat.getMzxid() + " "
                     + new String(value, StandardCharsets.UTF_8);
         } else if (input instanceof VersionedStore.Create create) {
-            String unused = open.create(
+            open.create(
                     "/" + create.key(),
                     bytes(create.value()),
                     ZooDefs.Ids.OPEN_ACL_UNSAFE,
@@ -106,8 +106,7 @@ final class PortClient implements AutoCloseable {
     private static String withoutParent(ZooKeeper open, String path) throws InterruptedException {
         for (int slash = path.indexOf('/', 1); slash > 0; slash = path.indexOf('/', slash + 1)) {
             try {
-                String unused =
-                        open.create(path.substring(0, slash), null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.CONTAINER);
+                open.create(path.substring(0, slash), null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.CONTAINER);
             } catch (KeeperException e) {
                 // It exists, or the next operation finds out that it does not.
             }
@@ -120,7 +119,9 @@ final class PortClient implements AutoCloseable {
     public void close() {
         ZooKeeper open = client;
         try {
-            boolean unused = open != null && open.close(CLOSE_MILLIS);
+            if (open != null) {
+                open.close(CLOSE_MILLIS);
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

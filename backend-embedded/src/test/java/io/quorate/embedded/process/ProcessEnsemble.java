@@ -265,7 +265,7 @@ final class ProcessEnsemble implements AutoCloseable {
 
     private static void end(RunningMember member) {
         try {
-            int unused = member.stop();
+            member.stop();
         } catch (InterruptedException e) {
             // Does not wait, but leaves no process behind.
             member.abandon();

@@ -3,7 +3,7 @@ package io.quorate.embedded.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.embedded.process.FaultInjection.Kind;
-import io.quorate.support.Gate;
+import io.quorate.support.Full;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A short run of {@code .ci/chaos}. */
 @Timeout(600)
-@Gate
+@Full
 class ProcessesTest {
 
     /** The longest duration of the faults in each test, without start, stop and checks. */

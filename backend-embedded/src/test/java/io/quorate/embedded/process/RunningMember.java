@@ -158,7 +158,7 @@ final class RunningMember {
 
     /** Kills the process without waiting for its end. */
     void abandon() {
-        Process unused = process.destroyForcibly();
+        process.destroyForcibly();
     }
 
     /** Pauses the process with SIGSTOP. */

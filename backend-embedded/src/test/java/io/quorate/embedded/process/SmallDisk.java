@@ -56,7 +56,7 @@ final class SmallDisk {
             ByteBuffer zeros = ByteBuffer.allocate(PIECE);
             while (Files.getFileStore(path).getUsableSpace() > free + zeros.capacity()) {
                 zeros.clear();
-                int unused = channel.write(zeros);
+                channel.write(zeros);
             }
         } catch (IOException e) {
             // The member took the space first, so the disk is full anyway.

@@ -3,7 +3,7 @@ package io.quorate.embedded.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.support.Gate;
+import io.quorate.support.Full;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A client with a large heap writes more than fits into the heaps of the other members. */
 @Timeout(600)
-@Gate
+@Full
 class SmallHeapTest {
 
     private static final int SMALL_MEGABYTES = 128;

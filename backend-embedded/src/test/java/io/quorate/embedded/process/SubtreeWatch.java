@@ -32,7 +32,7 @@ final class SubtreeWatch {
     void on(Session session) {
         long id = session.id().value();
         output.accept("! session " + id);
-        Watch unused = session.watch(KEY, Watch.Scope.SUBTREE, new WatchListener() {
+        session.watch(KEY, Watch.Scope.SUBTREE, new WatchListener() {
             @Override
             public void onBatch(WatchBatch batch) {
                 output.accept("! batch " + id + " " + line(batch));

@@ -275,7 +275,7 @@ final class Workload {
         } else if (what < 97) {
             publish(member);
         } else {
-            String unused = answer(member, "resign");
+            answer(member, "resign");
         }
         answered.incrementAndGet();
     }

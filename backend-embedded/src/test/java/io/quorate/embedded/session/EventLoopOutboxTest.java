@@ -31,7 +31,7 @@ class EventLoopOutboxTest {
     void fewTasksWaitForTheLoopToComeRound() {
         offer(3);
         assertThat(run()).isEmpty();
-        boolean unused = frontEnd.runOnce();
+        frontEnd.runOnce();
         assertThat(run()).containsExactly(0, 1, 2);
         assertThat(wakeUps).hasValue(1);
     }
@@ -40,14 +40,14 @@ class EventLoopOutboxTest {
     void manyTasksAreHandedOverAtOnce() {
         offer(EventLoopOutbox.MANY + 1);
         assertThat(run()).hasSize(EventLoopOutbox.MANY);
-        boolean unused = frontEnd.runOnce();
+        frontEnd.runOnce();
         assertThat(run()).hasSize(EventLoopOutbox.MANY + 1).isSorted();
     }
 
     @Test
     void tasksOfferedByACommandAreHandedOverInTheSameRound() {
         frontEnd.submit(() -> offer(1));
-        boolean unused = frontEnd.runOnce();
+        frontEnd.runOnce();
         assertThat(run()).containsExactly(0);
     }
 
@@ -57,7 +57,7 @@ class EventLoopOutboxTest {
         outbox.release(8);
         List<Long> inFlight = new ArrayList<>();
         outbox.offer(() -> inFlight.add(frontEnd.admission.operations.taken.get()));
-        boolean unused = frontEnd.runOnce();
+        frontEnd.runOnce();
         assertThat(run()).isEmpty();
         assertThat(inFlight).containsExactly(0L);
     }
@@ -66,7 +66,7 @@ class EventLoopOutboxTest {
     void admissionIsReleasedWithoutAnyAnswer() {
         share.admit(8);
         outbox.release(8);
-        boolean unused = frontEnd.runOnce();
+        frontEnd.runOnce();
         assertThat(frontEnd.admission.operations.taken.get()).isZero();
     }
 

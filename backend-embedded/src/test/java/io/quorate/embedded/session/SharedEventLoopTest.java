@@ -314,7 +314,7 @@ final class SharedEventLoopTest {
 
     @Test
     void tasksOfferedTogetherStartAfterTheLastOffer() {
-        Thread unused = idleThreadOf(threads);
+        idleThreadOf(threads);
         CompletableFuture<Boolean> ran = new CompletableFuture<>();
 
         threads.offerTogether(() -> {
@@ -329,7 +329,7 @@ final class SharedEventLoopTest {
     @Test
     void manyEventLoopsOfferedTogetherGetASecondThread() throws InterruptedException {
         EventLoopThreads two = new EventLoopThreads(timers, loop, 2);
-        Thread unused = idleThreadOf(two);
+        idleThreadOf(two);
         CompletableFuture<Boolean> last = new CompletableFuture<>();
         try {
             two.offerTogether(() -> {

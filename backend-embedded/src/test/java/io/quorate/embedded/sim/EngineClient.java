@@ -109,7 +109,7 @@ final class EngineClient implements ClientProcess.Resident {
         opening = true;
         CompletableFuture<Session> attempt =
                 backend.open(SessionOptions.builder(name()).timeout(timeout).build());
-        CompletableFuture<?> unused = attempt.whenComplete((opened, failure) -> guarded(() -> {
+        attempt.whenComplete((opened, failure) -> guarded(() -> {
             opening = false;
             if (opened == null) {
                 world.count(Sometimes.OPENING_FAILED);
@@ -280,7 +280,7 @@ final class EngineClient implements ClientProcess.Resident {
         Session present = session;
         if (present != null) {
             closing = true;
-            CompletableFuture<Void> unused = present.closeAsync();
+            present.closeAsync();
             process.planRun();
         }
     }

@@ -3,6 +3,7 @@ package io.quorate.embedded.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.support.Full;
+import java.util.Objects;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -25,7 +26,7 @@ class ScheduleMutantsTest {
         ScheduleMutant.Detection found = mutant.search(pinned, SCHEDULES);
 
         assertThat(found).withFailMessage(stale).isNotNull();
-        if (found.seed() != pinned) {
+        if (Objects.requireNonNull(found).seed() != pinned) {
             System.err.println(stale);
         }
     }

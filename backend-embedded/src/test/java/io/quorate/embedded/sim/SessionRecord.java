@@ -142,7 +142,7 @@ final class SessionRecord {
         if (world.isTracing()) {
             world.trace(client, "asks " + number + " " + what);
         }
-        CompletableFuture<?> unused = future.whenComplete((value, failure) -> {
+        future.whenComplete((value, failure) -> {
             try {
                 outstanding.remove(number);
                 Throwable cause = failure instanceof CompletionException wrapped && wrapped.getCause() != null

@@ -131,7 +131,7 @@ class DirectWritingTest {
         try (TcpNode one = new TcpNode(1, 1, members, SILENCE, heldWriters);
                 Socket deaf = new Socket()) {
             deaf.connect(new InetSocketAddress(target.host(), target.port()));
-            Handshake.Established unused = new Handshake(self, TcpNode.key(), new SplittableRandom(1))
+            new Handshake(self, TcpNode.key(), new SplittableRandom(1))
                     .dial(deaf.getInputStream(), deaf.getOutputStream(), 1, Handshake.Purpose.JOIN, member -> true);
             long forth = one.awaitConnected();
 

@@ -289,8 +289,7 @@ class HandshakeTest {
                     near.getOutputStream().write(b);
                 }
             };
-            Handshake.Established unused = member(self(2), key(1))
-                    .dial(near.getInputStream(), recording, 1, Handshake.Purpose.JOIN, member -> true);
+            member(self(2), key(1)).dial(near.getInputStream(), recording, 1, Handshake.Purpose.JOIN, member -> true);
             assertThat(accepted.get(30, TimeUnit.SECONDS)).isNotNull();
         }
         Handshake later = new Handshake(self(1), key(1), new SplittableRandom(77));

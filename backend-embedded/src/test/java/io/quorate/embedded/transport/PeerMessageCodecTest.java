@@ -146,7 +146,7 @@ class PeerMessageCodecTest {
             random.nextBytes(body);
             int type = 16 + random.nextInt(46);
             if (PeerMessageCodec.isKnown(type)) {
-                PeerMessage unused = readOrRefuse(new PeerMessageCodec.Envelope(type, random.nextInt(3)), body);
+                readOrRefuse(new PeerMessageCodec.Envelope(type, random.nextInt(3)), body);
             }
         }
     }
@@ -161,7 +161,7 @@ class PeerMessageCodecTest {
             for (int k = body.length == 0 ? -1 : random.nextInt(4); k >= 0; k--) {
                 body[random.nextInt(body.length)] = (byte) random.nextInt();
             }
-            PeerMessage unused = readOrRefuse(PeerMessages.envelope(message), body);
+            readOrRefuse(PeerMessages.envelope(message), body);
         }
     }
 

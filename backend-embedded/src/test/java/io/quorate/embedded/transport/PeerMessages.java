@@ -200,7 +200,7 @@ final class PeerMessages {
     /** Returns the encoded body of a message. */
     static byte[] body(PeerMessage message) {
         BinaryOutput output = new BinaryOutput(16);
-        PeerMessageCodec.Envelope unused = PeerMessageCodec.write(output, message);
+        PeerMessageCodec.write(output, message);
         return output.toByteArray();
     }
 

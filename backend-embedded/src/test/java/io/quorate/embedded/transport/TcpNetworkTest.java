@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.embedded.zab.LogPoint;
 import io.quorate.embedded.zab.Message;
+import io.quorate.support.Gate;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Connections between ports of this machine, and attacks by other clients. */
 @Timeout(120)
+@Gate
 class TcpNetworkTest {
 
     private static final Duration SILENCE = Duration.ofSeconds(2);

@@ -138,7 +138,7 @@ final class TcpNode implements AutoCloseable {
 
     private void awaitArrival() {
         try {
-            boolean unused = signals.tryAcquire(20, TimeUnit.MILLISECONDS);
+            signals.tryAcquire(20, TimeUnit.MILLISECONDS);
             int further = signals.drainPermits();
             assertThat(further).isNotNegative();
         } catch (InterruptedException e) {

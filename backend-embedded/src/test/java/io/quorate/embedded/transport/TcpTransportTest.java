@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.embedded.zab.Message;
+import io.quorate.support.Gate;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The life cycle of connections: they begin and end in order, and release all threads. */
 @Timeout(120)
+@Gate
 class TcpTransportTest {
 
     private static final Duration SILENCE = Duration.ofSeconds(2);
@@ -42,7 +44,7 @@ class TcpTransportTest {
         Socket socket = new Socket();
         socket.connect(new InetSocketAddress(target.host(), target.port()));
         Handshake.Self self = new Handshake.Self(TcpNode.CLUSTER, 2, 1, TcpNode.book(1, 2), () -> BootstrapStatus.NEW);
-        Handshake.Established unused = new Handshake(self, TcpNode.key(), new SplittableRandom(1))
+        new Handshake(self, TcpNode.key(), new SplittableRandom(1))
                 .dial(socket.getInputStream(), socket.getOutputStream(), 1, Handshake.Purpose.JOIN, member -> true);
         return socket;
     }
@@ -160,7 +162,7 @@ class TcpTransportTest {
                 try (Socket socket = server.accept()) {
                     long now = System.nanoTime();
                     pause = now - last;
-                    Handshake.Established unused = handshake.accept(
+                    handshake.accept(
                             socket.getInputStream(), socket.getOutputStream(), member -> true, () -> {}, peer -> null);
                     last = System.nanoTime();
                 }

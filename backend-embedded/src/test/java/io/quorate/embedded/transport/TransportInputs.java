@@ -24,7 +24,7 @@ public final class TransportInputs {
         FrameReader reader = new FrameReader(new ByteArrayInputStream(input), CLUSTER);
         try {
             while (true) {
-                Frame unused = reader.read(FrameFormat.HANDSHAKE_BYTES);
+                reader.read(FrameFormat.HANDSHAKE_BYTES);
             }
         } catch (IOException e) {
             // The input was refused or has ended.
@@ -61,7 +61,7 @@ public final class TransportInputs {
         MessageReader reader = new MessageReader(frames, new IncomingBudget(SMALL, SMALL));
         try {
             while (true) {
-                PeerMessage unused = reader.read();
+                reader.read();
             }
         } catch (IOException e) {
             // The input was refused or has ended.
@@ -74,7 +74,7 @@ public final class TransportInputs {
             return;
         }
         try {
-            Handshake.Established unused = handshake(1, (input[0] & 2) != 0)
+            handshake(1, (input[0] & 2) != 0)
                     .accept(said(input), new ByteArrayOutputStream(), member -> true, () -> {}, peer -> null);
         } catch (IOException e) {
             // The input was refused or has ended.
@@ -87,7 +87,7 @@ public final class TransportInputs {
             return;
         }
         try {
-            Handshake.Established unused = handshake(1, (input[0] & 2) != 0)
+            handshake(1, (input[0] & 2) != 0)
                     .dial(said(input), new ByteArrayOutputStream(), 2, Handshake.Purpose.JOIN, member -> true);
         } catch (IOException e) {
             // The input was refused or has ended.

@@ -11,7 +11,7 @@ public final class Corruption {
     /** Flips a bit of a node's value. The digest reveals it as soon as the node changes. */
     public static void flip(StateMachine state, Key key) {
         // The digest has to cover the old value first.
-        long unused = state.digest();
+        state.digest();
         Znode node = Objects.requireNonNull(state.tree.find(key.toString()));
         byte[] data = Objects.requireNonNull(node.data()).clone();
         data[0] ^= 1;

@@ -252,7 +252,7 @@ final class Twin {
             checkVersion(position, permitted(position, batch, path, AccessList.WRITE).version, update.version());
             update(position, path, node(path), update.value(), index, now);
         } else if (op instanceof TreeOp.Delete delete) {
-            Node unused = permitted(position, batch, parent(path), AccessList.DELETE);
+            permitted(position, batch, parent(path), AccessList.DELETE);
             checkVersion(position, existing(position, path, -1).version, delete.version());
             delete(position, path, -1, index);
         } else if (op instanceof TreeOp.Check check) {

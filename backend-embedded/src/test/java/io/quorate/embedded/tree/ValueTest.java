@@ -55,7 +55,7 @@ class ValueTest {
         }
 
         Fixture lagging = new Fixture();
-        long unused = lagging.open();
+        lagging.open();
         for (int i = 0; i < values.size(); i++) {
             lagging.state.apply(lagging.state.appliedIndex() + 1, applied.get(i));
             assertThat(lagging.state.get(KEY).orElseThrow().value()).isEqualTo(values.get(i));

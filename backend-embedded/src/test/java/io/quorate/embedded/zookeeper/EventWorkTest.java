@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.embedded.tree.AccessList;
 import io.quorate.embedded.tree.ChangedNode;
 import io.quorate.embedded.tree.NodeChange;
+import io.quorate.support.Gate;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** The clients of these tests may read only the root, so their other watches cause work but no events. */
+@Gate
 final class EventWorkTest {
 
     private static final long LIMIT = 1_000_000;

@@ -11,6 +11,7 @@ import io.quorate.Quorate;
 import io.quorate.Watcher;
 import io.quorate.barrier.Arrival;
 import io.quorate.barrier.DistributedBarrier;
+import io.quorate.support.Gate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
  * Counts the frames of the last of three parties that enter a barrier and leave it, and compares them with Curator's
  * double barrier in the same run. Each counts its second round.
  */
+@Gate
 class BarrierRoundTripsTest {
 
     private static final int PARTIES = 3;
@@ -101,11 +103,11 @@ class BarrierRoundTripsTest {
     }
 
     private static Round ours(ZooKeeperProxy proxy, Quorate others, Quorate client) throws Exception {
-        DistributedBarrier last = client.barrier("phase", PARTIES);
+        DistributedBarrier last = DistributedBarrier.of(client, "phase", PARTIES);
         List<CompletableFuture<Arrival>> waiting = new ArrayList<>();
         try (Watcher<SortedMap<Key, Entry>> queue = others.watch(Key.of("/barriers/phase"))) {
             for (int i = 1; i < PARTIES; i++) {
-                waiting.add(others.barrier("phase", PARTIES).enterAsync(LONG));
+                waiting.add(DistributedBarrier.of(others, "phase", PARTIES).enterAsync(LONG));
             }
             queue.await(entries -> entries.size() == PARTIES, LONG);
             Recording recording = proxy.startCounting();

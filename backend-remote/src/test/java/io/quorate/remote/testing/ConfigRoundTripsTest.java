@@ -13,6 +13,7 @@ import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigEntries;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
+import io.quorate.support.Full;
 import io.quorate.support.Gate;
 import java.time.Duration;
 import java.util.Locale;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Test;
  * Counts the frames that it takes to load a configuration and to follow its changes, compared with Curator's cache on
  * the same tree in the same run.
  */
+@Gate
 class ConfigRoundTripsTest {
 
     private static @Nullable ZooKeeperServers servers;
@@ -55,7 +57,7 @@ class ConfigRoundTripsTest {
         Counts ourBurst;
         try (ZooKeeperProxy proxy = proxy();
                 Quorate client = openQuorate(proxy.connectString(), Key.of("counted"))) {
-            client.session().get(10, TimeUnit.SECONDS);
+            client.context().session().get(10, TimeUnit.SECONDS);
             Recording load = proxy.startCounting();
             ConfigWatcher<ConfigEntries> watcher = rawWatcher().start(client);
             assertThat(watcher.await(Duration.ofSeconds(10)).value().size()).isEqualTo(120);
@@ -110,13 +112,13 @@ class ConfigRoundTripsTest {
     }
 
     /** Prints how long both take for 10,000 leaves. How fast a machine is, is nothing to assert. */
+    @Full
     @Test
-    @Gate
     void loadOfTenThousandLeavesIsMeasuredBesideCurators() throws Exception {
         publish("many", groups(100, 100));
         try (Quorate client = openQuorate(requireNonNull(servers).connectString(), Key.of("many"));
                 CuratorFramework curator = openCurator(requireNonNull(servers).connectString())) {
-            client.session().get(10, TimeUnit.SECONDS);
+            client.context().session().get(10, TimeUnit.SECONDS);
             String tree = "/many/config/app";
             long start = System.nanoTime();
             ConfigWatcher<ConfigEntries> watcher = rawWatcher().start(client);

@@ -12,6 +12,7 @@ import io.quorate.Watcher;
 import io.quorate.group.GroupSnapshot;
 import io.quorate.group.Membership;
 import io.quorate.recipe.RecipeState;
+import io.quorate.support.Gate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
  * Counts the frames for joining a group of ten and reading its members, and compares them with Curator's group member
  * in the same run.
  */
+@Gate
 class GroupRoundTripsTest {
 
     private static final int OTHERS = 10;
@@ -44,7 +46,7 @@ class GroupRoundTripsTest {
             }
             Watcher<GroupSnapshot> outside = others.watchGroup("workers");
             outside.await(group -> group.size() == OTHERS, Duration.ofSeconds(10));
-            client.session().get(10, TimeUnit.SECONDS);
+            client.context().session().get(10, TimeUnit.SECONDS);
 
             Recording joining = proxy.startCounting();
             Membership member = client.joinGroup("workers", Bytes.utf8("10.0.0.77"));

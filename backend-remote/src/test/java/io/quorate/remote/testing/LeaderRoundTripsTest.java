@@ -3,6 +3,7 @@ package io.quorate.remote.testing;
 import static io.quorate.remote.testing.Conditions.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.support.Gate;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -10,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Counts the frames of each step of a leader latch, and compares them with Curator's latch in the same run. */
+@Gate
 class LeaderRoundTripsTest {
 
     /** A step of a candidate. */

@@ -10,6 +10,7 @@ import io.quorate.lease.Acquirable;
 import io.quorate.lease.LockLease;
 import io.quorate.lock.DistributedReadWriteLock.WriteLease;
 import io.quorate.lock.DistributedSemaphore;
+import io.quorate.support.Gate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Counts the frames for acquisitions and hand-overs of the recipes, and compares them with Curator's in the same run.
  */
+@Gate
 class RecipeRoundTripsTest {
 
     /** A server counts the persistent watch of a generation for the data and for the children. */
@@ -215,7 +217,7 @@ class RecipeRoundTripsTest {
                         .isLessThanOrEqualTo(i == next && next > 0 ? 1 : 0);
             }
             for (int i = 0; i < next; i++) {
-                Counts unused = recordings.get(i).stop();
+                recordings.get(i).stop();
             }
         }
         Counts released = atHolder.stop();
@@ -315,7 +317,7 @@ class RecipeRoundTripsTest {
         }
         // Each of them creates its node, lists the queue and sets its watch.
         await().until(() -> queueing.soFar().requests() >= 30);
-        Counts unused = queueing.stop();
+        queueing.stop();
         writers.get(0).awaitHeld();
         List<Integer> requests = new ArrayList<>();
         for (int i = 0; i < 3; i++) {

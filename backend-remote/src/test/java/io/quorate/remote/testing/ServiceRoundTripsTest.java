@@ -9,12 +9,14 @@ import io.quorate.discovery.Endpoint;
 import io.quorate.discovery.ServiceBalancer;
 import io.quorate.discovery.ServiceRegistration;
 import io.quorate.recipe.RecipeState;
+import io.quorate.support.Gate;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Counts the frames for registering an instance, and for following the instances of a service. */
+@Gate
 class ServiceRoundTripsTest {
 
     private static final int OTHERS = 10;
@@ -29,16 +31,17 @@ class ServiceRoundTripsTest {
             for (int port = 1; port <= OTHERS; port++) {
                 register(others, port);
             }
-            others.watchService("payments")
+            ServiceBalancer.builder("payments")
+                    .start(others)
                     .await(service -> service.instances().size() == OTHERS, Duration.ofSeconds(10));
-            client.session().get(10, TimeUnit.SECONDS);
+            client.context().session().get(10, TimeUnit.SECONDS);
 
             Recording registering = proxy.startCounting();
             ServiceRegistration own = register(client, OTHERS + 1);
             await().until(() -> own.state() == RecipeState.ACTIVE);
             Counts registered = registering.stop();
             Recording reading = proxy.startCounting();
-            ServiceBalancer payments = client.watchService("payments");
+            ServiceBalancer payments = ServiceBalancer.builder("payments").start(client);
             payments.await(service -> service.instances().size() == OTHERS + 1, Duration.ofSeconds(10));
             Counts read = reading.stop();
             Recording calling = proxy.startCounting();

@@ -6,12 +6,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.Quorate;
 import io.quorate.shard.ShardOwner;
+import io.quorate.support.Gate;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Counts the frames for moving shards from one member to another. Curator has no recipe for this. */
+@Gate
 class ShardRoundTripsTest {
 
     private static final int SHARDS = 100;

@@ -10,6 +10,7 @@ import io.quorate.Bytes;
 import io.quorate.Quorate;
 import io.quorate.queue.TaskLease;
 import io.quorate.queue.TaskQueue;
+import io.quorate.support.Gate;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Counts the frames for putting, taking and finishing tasks, and compares them with Curator's queue in the same run.
  */
+@Gate
 class TaskQueueRoundTripsTest {
 
     private static final int TASKS = 40;
@@ -53,7 +55,7 @@ class TaskQueueRoundTripsTest {
         Counts oneByOne;
         try (ZooKeeperProxy proxy = ZooKeeperProxy.start(servers.leaderAddress());
                 Quorate client = openQuorate(proxy.connectString())) {
-            TaskQueue queue = client.taskQueue("orders");
+            TaskQueue queue = TaskQueue.builder("orders").build(client);
             // The first task creates what later ones find.
             queue.put(Bytes.utf8("first"));
             finishNext(queue);

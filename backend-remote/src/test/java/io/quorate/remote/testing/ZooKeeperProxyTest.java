@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.groups.Tuple.tuple;
 
 import io.quorate.remote.testing.Frame.Direction;
+import io.quorate.support.Gate;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -44,6 +45,7 @@ import org.junit.jupiter.api.Timeout;
 /** Checks the counts and faults of the proxy, on which other tests rely. */
 @TestInstance(Lifecycle.PER_CLASS)
 @Timeout(60)
+@Gate
 class ZooKeeperProxyTest {
     private static final byte[] DATA = "data".getBytes(UTF_8);
 

@@ -5,6 +5,7 @@ import static io.quorate.remote.testing.Conditions.onceConnected;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.support.Gate;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(value = 90, unit = TimeUnit.SECONDS)
+@Gate
 class ZooKeeperServersTest {
     @Test
     void serverListsTheSessionsAndEntriesOfItsClients() throws Exception {

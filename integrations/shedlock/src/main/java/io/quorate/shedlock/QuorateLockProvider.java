@@ -118,7 +118,7 @@ public final class QuorateLockProvider implements ExtensibleLockProvider {
     /** A lock can have any name, but an atomic value cannot. */
     private String reservationName(String lockName) {
         try {
-            var unused = quorate.context().key(DistributedLock.ROOT, lockName);
+            RecipeKeys.ofQueue(quorate, DistributedLock.ROOT, lockName);
             return lockName;
         } catch (InvalidKeyException e) {
             String escaped = RecipeKeys.ofAnyName(quorate.context(), DistributedLock.ROOT, lockName)

@@ -42,7 +42,8 @@ final class TaskLock extends AbstractSimpleLock {
         this.onUnlock = onUnlock;
         this.startNanos = ticker.nanos();
         // If the session ends before, the lease ends with it.
-        this.limit = quorate.session()
+        this.limit = quorate.context()
+                .session()
                 .thenApply(session -> session.eventLoop().schedule(this::endLease, configuration.getLockAtMostFor()));
     }
 

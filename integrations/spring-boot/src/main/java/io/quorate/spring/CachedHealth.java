@@ -98,7 +98,7 @@ final class CachedHealth {
     /** Returns why a backend that serves refuses this client's namespace. */
     private Optional<String> refusal() throws InterruptedException {
         try {
-            quorate.session().get(LIMIT_SECONDS, TimeUnit.SECONDS);
+            quorate.context().session().get(LIMIT_SECONDS, TimeUnit.SECONDS);
             return Optional.empty();
         } catch (ExecutionException | TimeoutException e) {
             return Optional.ofNullable(e.getCause())

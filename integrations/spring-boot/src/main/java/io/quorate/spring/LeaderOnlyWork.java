@@ -63,7 +63,7 @@ final class LeaderOnlyWork {
 
     /** Allows the methods to run during a term of a bean. */
     void follow(Leadership leadership) {
-        var unused = begin(new Term(leadership, false));
+        begin(new Term(leadership, false));
     }
 
     private CompletableFuture<Void> begin(Term begun) {

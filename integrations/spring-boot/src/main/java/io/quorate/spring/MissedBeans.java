@@ -70,7 +70,7 @@ final class MissedBeans implements BeanFactoryPostProcessor, SmartInitializingSi
             Class<?> type,
             Method method) {
         if (!beans.isSingleton(name)) {
-            var unused = methods.prepare(name, type, method);
+            methods.prepare(name, type, method);
             return;
         }
         // Creates a lazy bean. Otherwise its jobs would not run, and its leadership would have no candidate.

@@ -12,6 +12,7 @@ import io.quorate.job.ScheduledJob;
 import io.quorate.lease.Lease;
 import io.quorate.lease.LockLease;
 import io.quorate.spi.Backend;
+import io.quorate.support.Gate;
 import io.quorate.support.postgres.PostgresServer;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
@@ -48,6 +49,7 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** The annotations around transactions in a real database. */
+@Gate
 final class AnnotatedTransactionsTest {
 
     @AutoClose

@@ -122,7 +122,7 @@ final class LeaderOnlyTest {
     @Test
     void lostTermInterruptsTheMethodAndSkipsFurtherCalls() throws InterruptedException {
         start("1h");
-        var unused = inBackground(() -> work.bill(slow));
+        inBackground(() -> work.bill(slow));
         slow.begun.await();
 
         other.admin().evict(leader()).join();
@@ -163,7 +163,7 @@ final class LeaderOnlyTest {
     void runningMethodMayFinishAtShutdown() throws InterruptedException {
         start("1h");
         AtomicBoolean nestedCallRan = new AtomicBoolean();
-        var unused = inBackground(() -> work.bill(() -> {
+        inBackground(() -> work.bill(() -> {
             slow.run();
             nestedCallRan.set(runsCalls());
         }));
@@ -182,7 +182,7 @@ final class LeaderOnlyTest {
     @Test
     void interruptedMethodKeepsTheLeadershipUntilItEnds() throws InterruptedException {
         start("0s");
-        var unused = inBackground(() -> work.bill(slow));
+        inBackground(() -> work.bill(slow));
         slow.begun.await();
 
         CompletableFuture<?> shutdown = inBackground(application::close);

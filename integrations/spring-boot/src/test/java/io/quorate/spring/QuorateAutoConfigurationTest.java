@@ -65,7 +65,10 @@ final class QuorateAutoConfigurationTest {
                             context.getBean(Quorate.class).lock("orders/42").acquire()) {
                         assertThat(lease.isHeld()).isTrue();
                     }
-                    assertThat(context.getBean(Quorate.class).context().ownerName())
+                    assertThat(context.getBean(Quorate.class)
+                                    .context()
+                                    .sessionOptions()
+                                    .ownerName())
                             .isEqualTo("shop@box:" + ProcessHandle.current().pid());
                 });
     }
@@ -81,9 +84,9 @@ final class QuorateAutoConfigurationTest {
                 .run(context -> assertThat(context.getBean(Quorate.class).context())
                         .satisfies(client -> {
                             assertThat(namespace(client)).hasToString("/shop");
-                            assertThat(client.sessionTimeout()).isEqualTo(Duration.ofSeconds(20));
+                            assertThat(client.sessionOptions().timeout()).isEqualTo(Duration.ofSeconds(20));
                             assertThat(client.operationTimeout()).isEqualTo(Duration.ofSeconds(3));
-                            assertThat(client.ownerName()).isEqualTo("ben");
+                            assertThat(client.sessionOptions().ownerName()).isEqualTo("ben");
                         }));
     }
 
@@ -94,14 +97,15 @@ final class QuorateAutoConfigurationTest {
             embedded.run(context -> assertThat(context.getBean(Quorate.class).context())
                     .satisfies(client -> {
                         assertThat(namespace(client)).isEqualTo(namespace(defaults));
-                        assertThat(client.sessionTimeout()).isEqualTo(defaults.sessionTimeout());
+                        assertThat(client.sessionOptions().timeout())
+                                .isEqualTo(defaults.sessionOptions().timeout());
                         assertThat(client.operationTimeout()).isEqualTo(defaults.operationTimeout());
                     }));
         }
     }
 
     private static Key namespace(RecipeContext client) {
-        return client.session().join().options().namespace();
+        return client.context().session().join().options().namespace();
     }
 
     @Test

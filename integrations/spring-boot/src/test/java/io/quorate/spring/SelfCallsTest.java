@@ -96,7 +96,9 @@ final class SelfCallsTest {
     @ParameterizedTest
     @MethodSource("callers")
     void directCallOnThisLogsAWarning(Class<?> bean, String caller, CapturedOutput log) {
-        application.withUserConfiguration(bean).run(context -> assertThat(context).hasNotFailed());
+        application
+                .withUserConfiguration(bean)
+                .run(context -> assertThat(context).hasNotFailed());
         assertThat(log).contains("WARN", bean.getName(), "on 'this' in [" + caller + "]");
     }
 
@@ -116,7 +118,9 @@ final class SelfCallsTest {
 
     @Test
     void callThatKeepsTheGuardLogsNothing(CapturedOutput log) {
-        application.withUserConfiguration(SafeCalls.class).run(context -> assertThat(context).hasNotFailed());
+        application
+                .withUserConfiguration(SafeCalls.class)
+                .run(context -> assertThat(context).hasNotFailed());
         assertThat(log).doesNotContain(SafeCalls.class.getName());
     }
 }

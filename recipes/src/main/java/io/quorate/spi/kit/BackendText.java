@@ -1,5 +1,6 @@
 package io.quorate.spi.kit;
 
+import io.quorate.ForAuthors;
 import io.quorate.internal.Durations;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.internal.Printable;
@@ -13,6 +14,7 @@ import org.slf4j.Logger;
  * <p>Keys, names and the messages of a server are foreign text. A line break in one of them could forge a log line.
  * {@link io.quorate.QuorateException} escapes its own message.
  */
+@ForAuthors
 public final class BackendText {
 
     private BackendText() {}

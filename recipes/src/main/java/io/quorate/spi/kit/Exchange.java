@@ -5,6 +5,7 @@ import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.CommitFailedException;
 import io.quorate.Entry;
+import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.internal.Printable;
 import io.quorate.spi.Session;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param maintenance whether the store should do its periodic work first, such as ending silent sessions. It is set in
  *     the first exchange, and then a sixth of the timeout after each reply to such an exchange
  */
+@ForAuthors
 public record Exchange(
         long number,
         long seenRevision,

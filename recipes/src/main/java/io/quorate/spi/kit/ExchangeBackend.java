@@ -3,9 +3,9 @@ package io.quorate.spi.kit;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.BackendUnavailableException;
+import io.quorate.ForAuthors;
 import io.quorate.QuorateException;
 import io.quorate.SessionClosedException;
-import io.quorate.internal.Durations;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Capabilities;
 import io.quorate.spi.Session;
@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each session has two threads: its event loop, and one that waits for the store. Thread-safe.
  */
+@ForAuthors
 public abstract class ExchangeBackend implements Backend {
 
     private final Capabilities capabilities;
@@ -45,7 +46,7 @@ public abstract class ExchangeBackend implements Backend {
     protected ExchangeBackend(Capabilities capabilities, Duration closeTimeout, Ticker ticker) {
         this.capabilities = requireNonNull(capabilities, "capabilities");
         this.closeTimeout =
-                Durations.requireBetween("close timeout", closeTimeout, Duration.ofMillis(1), Duration.ofHours(1));
+                Bounds.requireBetween("the close timeout", closeTimeout, Duration.ofMillis(1), Duration.ofHours(1));
         this.ticker = requireNonNull(ticker, "ticker");
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.spi.kit;
 
+import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.internal.Printable;
 
@@ -9,6 +10,7 @@ import io.quorate.internal.Printable;
  * @param key an absolute key, which need not exist
  * @param depth how far the range reaches below the key
  */
+@ForAuthors
 public record KeyRange(Key key, Depth depth) {
 
     /** How far a range reaches below its key. */

@@ -1,5 +1,6 @@
 package io.quorate.spi.kit;
 
+import io.quorate.ForAuthors;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the result of the operation
  */
+@ForAuthors
 public final class OperationFuture<T extends @Nullable Object> extends CompletableFuture<T> {
 
     private final SessionEventLoop eventLoop;

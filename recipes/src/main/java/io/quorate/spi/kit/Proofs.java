@@ -1,10 +1,12 @@
 package io.quorate.spi.kit;
 
+import io.quorate.ForAuthors;
 import io.quorate.spi.Session;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /** The formula of {@link Session#provenUntilNanos()}. */
+@ForAuthors
 public final class Proofs {
 
     private static final long LEAST_MARGIN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.Bytes;
 import io.quorate.Commit;
+import io.quorate.ForAuthors;
 import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.SessionId;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A key must also fit the grammar together with the session's namespace. Otherwise a check throws
  * {@link InvalidKeyException}. Immutable.
  */
+@ForAuthors
 public final class SessionArguments {
 
     /** The end of the longest name that a ticket can have after its label. */
@@ -49,7 +51,7 @@ public final class SessionArguments {
     /** Checks the key of {@link Session#list} or {@link Session#snapshot}, which may be the root. */
     public void checkKey(Key key) {
         if (!key.isRoot() && !namespace.isRoot()) {
-            Key unused = namespace.resolve(key.toString());
+            namespace.resolve(key.toString());
         }
     }
 

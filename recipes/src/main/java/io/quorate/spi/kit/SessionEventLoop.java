@@ -1,5 +1,6 @@
 package io.quorate.spi.kit;
 
+import io.quorate.ForAuthors;
 import io.quorate.Subscription;
 import io.quorate.internal.EscapingLogger;
 import io.quorate.spi.EventLoop;
@@ -21,6 +22,7 @@ import org.slf4j.Logger;
  *
  * <p>The thread is a daemon. It starts with the first task, and ends after {@link #terminate()}. Thread-safe.
  */
+@ForAuthors
 public final class SessionEventLoop implements EventLoop {
 
     private static final Logger log = EscapingLogger.of(SessionEventLoop.class);

@@ -2,6 +2,7 @@ package io.quorate.spi.kit;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.ForAuthors;
 import io.quorate.QuorateException;
 import io.quorate.SessionClosedException;
 import io.quorate.SessionExpiredException;
@@ -21,6 +22,7 @@ import org.slf4j.Logger;
  *
  * <p>Call {@code publish} on the session's event loop only. Any thread may call the other methods.
  */
+@ForAuthors
 public final class SessionLifecycle {
 
     private static final Logger log = EscapingLogger.of(SessionLifecycle.class);

@@ -1,6 +1,7 @@
 package io.quorate.spi.kit;
 
 import io.quorate.BackendUnavailableException;
+import io.quorate.ForAuthors;
 import io.quorate.SessionExpiredException;
 import io.quorate.SessionId;
 
@@ -10,6 +11,7 @@ import io.quorate.SessionId;
  * <p>One thread of the session calls {@link #exchange} and {@link #endSession}, one at a time. They may block, but
  * should give up after half of the session timeout.
  */
+@ForAuthors
 public interface StoreConnection extends AutoCloseable {
 
     /** Returns the identity that the store gave the session. It must not block. */

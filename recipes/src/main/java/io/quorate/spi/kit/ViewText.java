@@ -1,5 +1,6 @@
 package io.quorate.spi.kit;
 
+import io.quorate.ForAuthors;
 import io.quorate.internal.Printable;
 import io.quorate.spi.BackendView;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.stream.Stream;
  * for each member, with tabs between the fields. A reader ignores other lines and further fields, so that a later
  * release can add some. Latencies and the numbers of sessions are left out.
  */
+@ForAuthors
 public final class ViewText {
 
     private static final String WHOLE = "Quorum: ";

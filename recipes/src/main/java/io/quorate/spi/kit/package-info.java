@@ -12,7 +12,9 @@
  *
  * <p>The parts are independent of each other, so a backend can use any of them.
  */
+@ForAuthors
 @NullMarked
 package io.quorate.spi.kit;
 
+import io.quorate.ForAuthors;
 import org.jspecify.annotations.NullMarked;

@@ -7,12 +7,12 @@ import io.quorate.samples.quorum.MemberInstance;
 import io.quorate.samples.quorum.ThreeProcesses;
 import io.quorate.samples.shard.ShardedStore;
 import io.quorate.samples.support.MemberFiles;
-import io.quorate.support.Gate;
+import io.quorate.support.Full;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Runs the samples that start members or processes of their own, and checks their output. */
-@Gate
+@Full
 final class FaultSamplesTest {
 
     @Test

@@ -34,6 +34,7 @@ import io.quorate.samples.queue.LabelPrinters;
 import io.quorate.samples.quorum.UnmodifiedClient;
 import io.quorate.samples.shard.FirstShards;
 import io.quorate.samples.value.TicketSale;
+import io.quorate.support.Gate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -49,6 +50,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs each sample as a user would, on each backend by its one argument, and checks its output. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Gate
 final class SamplesTest {
 
     /** The numbers and times that differ from run to run. */

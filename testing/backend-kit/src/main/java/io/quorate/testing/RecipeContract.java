@@ -2,6 +2,7 @@ package io.quorate.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.spi.Backend;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
  *
  * <p>Tests with blocking calls are skipped on a backend in virtual time, where no thread could let time pass meanwhile.
  */
+@ForAuthors
 public abstract class RecipeContract implements BackendFixture.Factory {
 
     private final List<Quorate> clients = new ArrayList<>();
@@ -131,7 +133,7 @@ public abstract class RecipeContract implements BackendFixture.Factory {
 
     /** Returns the session of a client. */
     protected final Session session(Quorate client) {
-        return fixture.await(client.session());
+        return fixture.await(client.context().session());
     }
 
     /** Brings what a client reads up to date with what others have done, see {@link Read#SYNCED}. */

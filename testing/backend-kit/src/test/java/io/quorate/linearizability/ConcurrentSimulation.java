@@ -50,7 +50,7 @@ final class ConcurrentSimulation<I, O> {
         while (operations.size() < size) {
             now += random.nextInt(3);
             if (!stray.isEmpty() && random.nextInt(20) == 0) {
-                O unused = object.apply(stray.remove(random.nextInt(stray.size())));
+                var unused = object.apply(stray.remove(random.nextInt(stray.size())));
             }
             int client = random.nextInt(clients);
             Pending pending = running.get(client);

@@ -48,8 +48,7 @@ class ModelBackendTest {
         for (int i = 0; i < 12; i++) {
             Session session = i % 2 == 0 ? one : two;
             fault(fixture, i, session);
-            CompletableFuture<?> unused = session.commit(
-                    Commit.builder().create(KEY.child("c" + i), null).build());
+            session.commit(Commit.builder().create(KEY.child("c" + i), null).build());
             CompletableFuture<Ticket> enqueue = session.enqueue(QUEUE, "w", null);
             fixture.time().advance(Duration.ofMillis(300));
             fixture.restore(session);

@@ -227,7 +227,7 @@ final class BackupTest extends RecipeContract {
 
     @Test
     void moveIntoItselfIsRefusedAndTheSourceServes() throws Exception {
-        Path unused = backupOfOneKey();
+        backupOfOneKey();
 
         assertThatThrownBy(() -> admin("source")
                         .move(fixture().backend(), "here", replacing().build()))
@@ -315,7 +315,7 @@ final class BackupTest extends RecipeContract {
     @Test
     void targetRefusesClientsWhileAMoveWaitsForAHolder() throws Exception {
         Quorate holder = client("source");
-        LockLease unused = holder.lock("orders").acquire();
+        holder.lock("orders").acquire();
         fixture().hang(session(holder));
         Set<Boolean> refused = new HashSet<>();
         Consumer<Progress> probe = progress -> {
@@ -347,7 +347,7 @@ final class BackupTest extends RecipeContract {
 
     @Test
     void questionShowsThatTheSourceOfAMoveIsEmpty() throws Exception {
-        Path unused = backupOfOneKey();
+        backupOfOneKey();
 
         assertThatThrownBy(() -> admin("typo")
                         .move(

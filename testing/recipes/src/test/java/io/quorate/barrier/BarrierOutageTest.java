@@ -55,9 +55,11 @@ final class BarrierOutageTest extends RecipeContract {
     void timeoutNamesThePartiesThatAreLate() {
         CompletableFuture<Arrival> ana = arrive(open("ana"), 2);
         Arrival ben = await(arrive(open("ben"), 2));
-        var unused = await(ana).leaveAsync(LONG);
+        await(ana).leaveAsync(LONG);
 
-        assertTimesOut(open("cleo").barrier(NAME, 2).enterAsync(SECOND), "these parties have not left: ana, ben");
+        assertTimesOut(
+                DistributedBarrier.of(open("cleo"), NAME, 2).enterAsync(SECOND),
+                "these parties have not left: ana, ben");
         await(ben.leaveAsync(LONG));
         ana = arrive(open("ana"), 2);
         await(arrive(open("ben"), 2));
@@ -71,7 +73,7 @@ final class BarrierOutageTest extends RecipeContract {
         fixture().pause(session(old), SECOND.multipliedBy(2));
 
         assertTimesOut(
-                open("ana").barrier(NAME, 2).enterAsync(SECOND),
+                DistributedBarrier.of(open("ana"), NAME, 2).enterAsync(SECOND),
                 "2 of 2 parties are there, but 1 of them may be old sessions of restarted ones");
 
         assertThat(waiting).isNotDone();
@@ -98,8 +100,9 @@ final class BarrierOutageTest extends RecipeContract {
         Session session = session(ana);
         fixture().cut(session);
 
-        List<CompletableFuture<?>> calls =
-                List.of(arrival.leaveAsync(SECOND), ana.barrier("other", 2).enterAsync(SECOND));
+        List<CompletableFuture<?>> calls = List.of(
+                arrival.leaveAsync(SECOND),
+                DistributedBarrier.of(ana, "other", 2).enterAsync(SECOND));
         ((ModelFixture) fixture()).time().advance(Duration.ofSeconds(12));
 
         for (CompletableFuture<?> call : calls) {
@@ -113,7 +116,7 @@ final class BarrierOutageTest extends RecipeContract {
     void partyThatIsClosedWhileLeavingKnowsNoOutcome() {
         CompletableFuture<Arrival> ana = arrive(open("ana"), 2);
         Arrival ben = await(arrive(open("ben"), 2));
-        var unused = await(ana).leaveAsync(LONG);
+        await(ana).leaveAsync(LONG);
 
         CompletableFuture<Void> leaving = ben.leaveAsync(LONG);
         ben.close();
@@ -158,10 +161,11 @@ final class BarrierOutageTest extends RecipeContract {
     void zeroTimeoutEndsAsSoonAsThePartyKnowsTheOthers(int ahead) {
         Quorate client = open("ana");
         for (int i = 0; i < ahead; i++) {
-            var unused = arrive(client, 2);
+            arrive(client, 2);
         }
 
-        CompletableFuture<Arrival> entering = client.barrier(NAME, 2).enterAsync(Duration.ZERO);
+        CompletableFuture<Arrival> entering =
+                DistributedBarrier.of(client, NAME, 2).enterAsync(Duration.ZERO);
         time().advance(SECOND);
 
         assertThat(entering).isCompletedExceptionally();
@@ -170,8 +174,9 @@ final class BarrierOutageTest extends RecipeContract {
     @Test
     void timeoutOfEnteringDoesNotLimitTheWork() {
         Quorate client = open("ana");
-        CompletableFuture<Arrival> first = client.barrier(NAME, 2).enterAsync(SECOND);
-        Arrival second = await(client.barrier(NAME, 2).enterAsync(SECOND));
+        CompletableFuture<Arrival> first =
+                DistributedBarrier.of(client, NAME, 2).enterAsync(SECOND);
+        Arrival second = await(DistributedBarrier.of(client, NAME, 2).enterAsync(SECOND));
         time().advance(SECOND.multipliedBy(2));
 
         CompletableFuture<Void> leaving = await(first).leaveAsync(LONG);
@@ -185,7 +190,7 @@ final class BarrierOutageTest extends RecipeContract {
     void partyWithoutATicketTimesOutWithTheReason() {
         faults.put("enqueueAll", call -> CompletableFuture.failedFuture(busy()));
 
-        assertTimesOut(altered().barrier(NAME, 1).enterAsync(SECOND), "the backend is busy");
+        assertTimesOut(DistributedBarrier.of(altered(), NAME, 1).enterAsync(SECOND), "the backend is busy");
     }
 
     @Test
@@ -193,7 +198,7 @@ final class BarrierOutageTest extends RecipeContract {
         faults.put("watch(ENTRY)", BarrierOutageTest::overloaded);
         faults.put("watch(SUBTREE)", BarrierOutageTest::overloaded);
 
-        assertThatThrownBy(() -> await(altered().barrier(NAME, 2).enterAsync(SECOND)))
+        assertThatThrownBy(() -> await(DistributedBarrier.of(altered(), NAME, 2).enterAsync(SECOND)))
                 .isInstanceOf(OutcomeUnknownException.class)
                 .hasMessageContaining("the backend is busy");
     }
@@ -202,7 +207,8 @@ final class BarrierOutageTest extends RecipeContract {
     void partyWhoseTicketIsGoneAtItsTimeoutGivesUp() {
         Quorate client = open("ana", Duration.ofSeconds(10));
         Session session = session(client);
-        CompletableFuture<Arrival> entering = client.barrier(NAME, 2).enterAsync(SECOND);
+        CompletableFuture<Arrival> entering =
+                DistributedBarrier.of(client, NAME, 2).enterAsync(SECOND);
         time().advance(SECOND.dividedBy(2));
         fixture().cut(session);
         time().advance(SECOND);
@@ -250,7 +256,7 @@ final class BarrierOutageTest extends RecipeContract {
             throw new TooLargeException("entries", 1, 2);
         });
 
-        assertThatThrownBy(() -> await(altered().barrier(NAME, 1).enterAsync(LONG)))
+        assertThatThrownBy(() -> await(DistributedBarrier.of(altered(), NAME, 1).enterAsync(LONG)))
                 .isInstanceOf(TooLargeException.class);
     }
 
@@ -259,7 +265,7 @@ final class BarrierOutageTest extends RecipeContract {
         CompletableFuture<Arrival> first = arrive(altered(), 2);
         await(arrive(open("ben"), 2));
 
-        var unused = await(first).leaveAsync(LONG);
+        await(first).leaveAsync(LONG);
         time().advance(SECOND);
 
         assertThat(requests).containsOnlyOnce("commit");
@@ -283,7 +289,8 @@ final class BarrierOutageTest extends RecipeContract {
         allowBlockingCalls();
         Quorate client = altered();
         faults.put("commit", call -> new CompletableFuture<>());
-        assertThatThrownBy(() -> client.barrier(NAME, 1).enter(SECOND)).isInstanceOf(OutcomeUnknownException.class);
+        assertThatThrownBy(() -> DistributedBarrier.of(client, NAME, 1).enter(SECOND))
+                .isInstanceOf(OutcomeUnknownException.class);
         faults.clear();
         Arrival arrival = await(arrive(client, 1));
 
@@ -303,15 +310,17 @@ final class BarrierOutageTest extends RecipeContract {
 
         assertThatThrownBy(() -> await(waiting)).isInstanceOf(SessionClosedException.class);
         assertThatThrownBy(() -> await(working.leaveAsync(LONG))).isInstanceOf(SessionClosedException.class);
-        assertThatThrownBy(() -> client.barrier(NAME, 1)).isInstanceOf(SessionClosedException.class);
-        assertThatThrownBy(() -> client.countDownLatch(NAME, 1)).isInstanceOf(SessionClosedException.class);
+        assertThatThrownBy(() -> DistributedBarrier.of(client, NAME, 1)).isInstanceOf(SessionClosedException.class);
+        assertThatThrownBy(() -> DistributedCountDownLatch.of(client, NAME, 1))
+                .isInstanceOf(SessionClosedException.class);
     }
 
     // ---- latches
 
     @Test
     void latchOfTheLargestSizeIsResetByOneCommit() {
-        DistributedCountDownLatch latch = altered().countDownLatch(NAME, DistributedCountDownLatch.MAX_PARTS);
+        DistributedCountDownLatch latch =
+                DistributedCountDownLatch.of(altered(), NAME, DistributedCountDownLatch.MAX_PARTS);
         ServiceState idle = fixture().audit();
         CompletableFuture<Void> open = latch.awaitAsync();
         for (int part = 0; part < DistributedCountDownLatch.MAX_PARTS; part++) {
@@ -333,25 +342,25 @@ final class BarrierOutageTest extends RecipeContract {
 
     @Test
     void resetSucceedsWhileAnotherClientResets() {
-        DistributedCountDownLatch other = open("other").countDownLatch(NAME, 1);
+        DistributedCountDownLatch other = DistributedCountDownLatch.of(open("other"), NAME, 1);
         await(other.countDownAsync("part"));
         faults.put("commit", call -> other.resetAsync().thenCompose(done -> (CompletableFuture<?>) call.get()));
 
-        await(altered().countDownLatch(NAME, 1).resetAsync());
+        await(DistributedCountDownLatch.of(altered(), NAME, 1).resetAsync());
 
         assertThat(await(other.getCountAsync())).isOne();
     }
 
     @Test
     void resetAlsoRemovesAPartThatIsCountedMeanwhile() {
-        DistributedCountDownLatch other = open("other").countDownLatch(NAME, 2);
+        DistributedCountDownLatch other = DistributedCountDownLatch.of(open("other"), NAME, 2);
         await(other.countDownAsync("first"));
         faults.put("commit", call -> {
             faults.clear();
             return other.countDownAsync("late").thenCompose(done -> (CompletableFuture<?>) call.get());
         });
 
-        await(altered().countDownLatch(NAME, 2).resetAsync());
+        await(DistributedCountDownLatch.of(altered(), NAME, 2).resetAsync());
 
         assertThat(await(other.countedPartsAsync())).isEmpty();
     }
@@ -380,7 +389,8 @@ final class BarrierOutageTest extends RecipeContract {
 
     /** Begins to enter, and gives all parties the time to react. */
     private CompletableFuture<Arrival> arrive(Quorate client, int parties) {
-        CompletableFuture<Arrival> entering = client.barrier(NAME, parties).enterAsync(LONG);
+        CompletableFuture<Arrival> entering =
+                DistributedBarrier.of(client, NAME, parties).enterAsync(LONG);
         time().advance(Duration.ofMillis(200));
         return entering;
     }

@@ -104,7 +104,7 @@ final class BreakerDeploymentTest extends RecipeContract {
         Session old = session(killed);
         model.hang(old);
         // A client that is closed without a connection writes nothing, like one that is killed.
-        var unused = killed.closeAsync();
+        killed.closeAsync();
 
         CircuitBreaker restarted = breaker(open("a"), DEFAULTS);
 

@@ -29,7 +29,7 @@ final class ForeignBreakerDataTest {
             .sessionTimeout(model.sessionTimeout())
             .callbackExecutor(model.time().newEventLoop("callbacks"))
             .openAsync(model.backend()));
-    private final Session session = model.await(client.session());
+    private final Session session = model.await(client.context().session());
     private final CircuitBreaker breaker = client.circuitBreaker("payments");
 
     @ParameterizedTest

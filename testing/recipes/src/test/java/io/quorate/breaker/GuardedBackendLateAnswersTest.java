@@ -102,7 +102,7 @@ final class GuardedBackendLateAnswersTest {
 
         private void operate(Session session, Duration duration) {
             for (long millis = 0; millis < duration.toMillis(); millis += 50) {
-                CompletableFuture<?> unused = session.get(KEY, Read.LATEST);
+                session.get(KEY, Read.LATEST);
                 model.time().advance(Duration.ofMillis(50));
             }
         }

@@ -497,7 +497,7 @@ final class GuardedBackendTest {
 
     private void readTimes(Session session, int times) {
         for (int i = 0; i < times; i++) {
-            CompletableFuture<?> unused = session.get(KEY, Read.LATEST);
+            session.get(KEY, Read.LATEST);
         }
     }
 

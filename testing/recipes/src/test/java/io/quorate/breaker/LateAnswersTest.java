@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.Key;
 import io.quorate.breaker.CircuitBreaker.ManualOverride;
 import io.quorate.spi.Session;
+import io.quorate.support.Gate;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * <p>Here such late calls lie: they succeed while the service is down, and fail while it is healthy. All other calls
  * tell the truth. So the breaker must not close while the service is down, and must not open again once it is healthy.
  */
+@Gate
 final class LateAnswersTest {
 
     private static final int SEEDS = 8;

@@ -130,7 +130,7 @@ final class ThrowingPredicateTest {
 
             backend.answerWith(() -> CompletableFuture.failedFuture(new BackendUnavailableException("down", null)));
             while (guard.view().state() == CircuitBreaker.State.CLOSED) {
-                CompletableFuture<?> unused = session.get(Key.of("/a"), Read.LATEST);
+                session.get(Key.of("/a"), Read.LATEST);
                 model.time().advance(Duration.ofMillis(20));
             }
             backend.answerWith(null);

@@ -103,7 +103,7 @@ final class ObservedSessionTest {
                 new TimeoutException("the caller's limit"),
                 new IllegalStateException("a mistake"));
         for (int i = 0; i < failures.size(); i++) {
-            CompletableFuture<?> unused = observed.get(KEY, Read.ANY);
+            observed.get(KEY, Read.ANY);
             session.reads.get(i).completeExceptionally(failures.get(i));
         }
 

@@ -296,7 +296,7 @@ final class ConfigRolloutTest extends RecipeContract {
                 owner,
                 options -> options.callbackExecutor(task -> {
                     if (hangs.get()) {
-                        var unused = end.thenRunAsync(task, callbacks);
+                        end.thenRunAsync(task, callbacks);
                     } else {
                         callbacks.execute(task);
                     }

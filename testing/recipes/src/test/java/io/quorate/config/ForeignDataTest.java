@@ -37,7 +37,7 @@ final class ForeignDataTest {
             .sessionTimeout(model.sessionTimeout())
             .callbackExecutor(Runnable::run)
             .openAsync(model.backend()));
-    private final Session session = model.await(client.session());
+    private final Session session = model.await(client.context().session());
     private final ConfigPublisher publisher = client.configPublisher("shop");
 
     @ParameterizedTest

@@ -39,7 +39,7 @@ final class SlowListenerTest {
 
     @AfterEach
     void close() {
-        var unused = client.closeAsync();
+        client.closeAsync();
         runCallbacks();
         model.await(operator.closeAsync());
         model.close();

@@ -126,7 +126,8 @@ final class BalancerTimesTest extends RecipeContract {
     @Test
     void registrationReportsWhyItIsStillJoining() {
         model.stopService();
-        ServiceRegistration registration = openLazily("a").registerService(NAME, new Endpoint("pay", 1));
+        ServiceRegistration registration =
+                ServiceRegistration.builder(NAME, new Endpoint("pay", 1)).start(openLazily("a"));
 
         eventually(() -> registration.lastFailure().isPresent(), "an attempt has failed");
         assertThat(registration.lastFailure()).containsInstanceOf(BackendUnavailableException.class);
@@ -159,7 +160,7 @@ final class BalancerTimesTest extends RecipeContract {
                             .data(ServiceNote.of(instance))
                             .start(client));
         }
-        ServiceBalancer payments = open("caller").watchService(NAME);
+        ServiceBalancer payments = ServiceBalancer.builder(NAME).start(open("caller"));
         eventually(() -> payments.view().size() == count, "all are listed");
         return payments;
     }

@@ -210,7 +210,7 @@ final class LeaderDeploymentTest extends RecipeContract {
         once.start();
         eventually(once::hasLeadership, "it leads");
 
-        model.expire(await(client.session()));
+        model.expire(await(client.context().session()));
         eventually(() -> !once.hasLeadership(), "the term is lost before a thread runs the task");
         for (int i = 0; i < 10; i++) {
             pass(1);

@@ -92,7 +92,7 @@ final class AcquisitionTest {
     @Test
     void attemptWaitsOnlyBehindOthersAndWhileItIsConnected() {
         Acquisition<String> acquisition = acquisition(false, Runnable::run);
-        var unused = acquisition.begin();
+        acquisition.begin();
         assertThat(acquisition.isWaiting()).isFalse();
 
         session.ticket(0, QUEUE, 2, 1);

@@ -342,7 +342,7 @@ final class LocalQueueTest {
         session.gone(QUEUE, 0);
         assertThat(own.events).as("it was watched before 0 was").containsExactly("waits", "granted");
 
-        CompletableFuture<Void> unused = owned.get(0).closeAsync();
+        owned.get(0).closeAsync();
         session.answerDequeues();
         assertThat(next.events).as("nothing has shown that it is there").containsExactly("waits");
         session.seen(QUEUE, 2, true);
@@ -351,7 +351,7 @@ final class LocalQueueTest {
 
     @Test
     void ticketsAreWatchedAsSoonAsTheConnectionIsLost() {
-        Recorder unused = joinsBehindTwoOthers();
+        joinsBehindTwoOthers();
         session.becomes(SessionState.SUSPENDED);
 
         assertThat(session.isWatched(QUEUE, 2)).isTrue();
@@ -494,7 +494,7 @@ final class LocalQueueTest {
     @Test
     void waitersOfOneSessionWatchEachBlockerOnce() {
         for (int i = 1; i <= 5; i++) {
-            Recorder unused = join(QUEUE);
+            join(QUEUE);
             session.ticket(i - 1, QUEUE, i, IntStream.range(0, i).toArray());
         }
 
@@ -553,7 +553,7 @@ final class LocalQueueTest {
     @Test
     void ticketWithoutAListIsWatchedAfterAWhile() {
         for (int i = 1; i <= 9; i++) {
-            Recorder unused = join(QUEUE);
+            join(QUEUE);
         }
         for (int i = 1; i <= 8; i++) {
             session.ticket(i - 1, QUEUE, i, IntStream.range(1, i).toArray());
@@ -568,7 +568,7 @@ final class LocalQueueTest {
 
     @Test
     void oneReadingServesAllTicketsWithoutAList() {
-        Recorder unused = joinsACrowd(8, 9);
+        joinsACrowd(8, 9);
         List<Recorder> later = new ArrayList<>();
         for (int i = 10; i <= 30; i++) {
             later.add(join(QUEUE));
@@ -589,7 +589,7 @@ final class LocalQueueTest {
     /** Takes tickets 1 to the given one, which are the first of the queue, and another one without a list. */
     private Recorder joinsACrowd(int listed, int unlisted) {
         for (int i = 1; i <= listed; i++) {
-            Recorder unused = join(QUEUE);
+            join(QUEUE);
         }
         Recorder last = join(QUEUE);
         for (int i = 1; i <= listed; i++) {
@@ -601,7 +601,7 @@ final class LocalQueueTest {
 
     /** Releases the lease of a ticket, and shows the next one if that is asked for. */
     private void handOver(int sequence) {
-        CompletableFuture<Void> unused = owned.get(sequence - 1).closeAsync();
+        owned.get(sequence - 1).closeAsync();
         session.answerDequeues();
         if (session.isWatched(QUEUE, sequence + 1)) {
             session.seen(QUEUE, sequence + 1, true);

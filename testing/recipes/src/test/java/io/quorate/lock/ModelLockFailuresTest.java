@@ -51,7 +51,7 @@ final class ModelLockFailuresTest {
         Quorate b = open("b", this::callbacks);
         LockLease lease = acquire(a, SuspensionPolicy.FAIL_FAST);
         lease.onLost(losses::add);
-        Session session = fixture.await(a.session());
+        Session session = fixture.await(a.context().session());
 
         failure = () -> new IllegalStateException("a user's executor fails");
         fixture.cut(session);
@@ -72,7 +72,7 @@ final class ModelLockFailuresTest {
             throw new AssertionError("a user's callback fails");
         });
         lease.onLost(losses::add);
-        Session session = fixture.await(a.session());
+        Session session = fixture.await(a.context().session());
 
         fixture.cut(session);
         fixture.eventually(() -> session.state() == SessionState.SUSPENDED, "the connection is lost");
@@ -151,7 +151,7 @@ final class ModelLockFailuresTest {
     @Test
     void contendersAreListedThoughTheSessionHasJustExpired() {
         Quorate a = open("a", this::callbacks);
-        fixture.expire(fixture.await(a.session()));
+        fixture.expire(fixture.await(a.context().session()));
 
         assertThat(fixture.await(a.lock(NAME).viewAsync()).all()).isEmpty();
     }

@@ -67,8 +67,8 @@ final class SemaphorePermitsTest extends ModelClients {
     void malformedPermitsBlockEveryClientUntilTheyAreSetAgain() throws InterruptedException {
         Quorate client = open("a");
         DistributedSemaphore semaphore = client.semaphore(NAME);
-        await(client.context()
-                .update(DistributedSemaphore.PERMITS_ROOT.child(NAME), found -> Update.put(Bytes.utf8("many"), true)));
+        await(Update.run(
+                client, DistributedSemaphore.PERMITS_ROOT.child(NAME), found -> Update.put(Bytes.utf8("many"), true)));
 
         assertThatIllegalStateException().isThrownBy(semaphore::permits).withMessageContaining("set them again");
         assertThat(semaphore.tryAcquire()).isEmpty();

@@ -103,7 +103,7 @@ final class BrokenConsumerTest extends RecipeContract {
     void poisonTaskIsSetAsideWhenTheOthersStopWorking(boolean otherHangs) {
         TaskQueue queue = put(TaskQueue.builder(NAME), 2);
         Quorate other = open("other");
-        TaskLease first = await(other.taskQueue(NAME).takeAsync());
+        TaskLease first = await(TaskQueue.builder(NAME).build(other).takeAsync());
         work(queue, TaskLease::closeAsync);
         time().advance(Duration.ofSeconds(2));
         if (!otherHangs) {
@@ -120,7 +120,7 @@ final class BrokenConsumerTest extends RecipeContract {
     // ---- short forms
 
     private TaskQueue queue(String owner) {
-        return open(owner, Duration.ofMinutes(1)).taskQueue(NAME);
+        return TaskQueue.builder(NAME).build(open(owner, Duration.ofMinutes(1)));
     }
 
     private TaskQueue put(TaskQueue.Builder builder, int tasks) {
@@ -131,7 +131,7 @@ final class BrokenConsumerTest extends RecipeContract {
 
     /** Works on one task at a time until the client is closed. */
     private static void work(TaskQueue queue, Function<TaskLease, CompletableFuture<Void>> worker) {
-        var unused = queue.takeAsync().thenCompose(worker).thenRun(() -> work(queue, worker));
+        queue.takeAsync().thenCompose(worker).thenRun(() -> work(queue, worker));
     }
 
     private CompletableFuture<Void> finishUnlessPoison(TaskLease task) {

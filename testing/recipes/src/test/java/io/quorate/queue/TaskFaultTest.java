@@ -55,7 +55,7 @@ final class TaskFaultTest extends RecipeContract {
 
     @Test
     void onlyConsumerTakesEachTaskWithOneRequest() {
-        TaskQueue queue = altered().taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(altered());
         for (int i = 0; i < 6; i++) {
             await(queue.putAsync(Bytes.utf8("x".repeat(TaskStore.MAX_BYTES_HERE))));
         }
@@ -68,13 +68,13 @@ final class TaskFaultTest extends RecipeContract {
         }
 
         assertThat(requests).hasSize(5).containsOnly("commit");
-        var unused = queue.takeAsync();
+        queue.takeAsync();
         eventually(() -> recipeWatches() == watches + 1, "the consumer watches the empty queue");
     }
 
     @Test
     void refusedTakeFailsItsCallerAndKeepsTheOrder() {
-        TaskQueue queue = altered().taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(altered());
         put(queue, 10);
         refuseNext("commit");
 
@@ -85,8 +85,8 @@ final class TaskFaultTest extends RecipeContract {
 
     @Test
     void consumerThatLostARaceStillLeavesWhenIdle() {
-        TaskQueue queue = altered().taskQueue(NAME);
-        TaskQueue operator = open("operator").taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(altered());
+        TaskQueue operator = TaskQueue.builder(NAME).build(open("operator"));
         ServiceState idle = fixture().audit();
         put(queue, 10);
         TaskQueue.Task first = await(operator.viewAsync()).waiting().get(0);
@@ -103,7 +103,7 @@ final class TaskFaultTest extends RecipeContract {
 
     @Test
     void takeWithAnUnknownOutcomeIsUndoneAndRepeated() {
-        TaskQueue queue = altered().taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(altered());
         put(queue, 1);
         faults.put(
                 "commit",
@@ -116,7 +116,7 @@ final class TaskFaultTest extends RecipeContract {
 
     @Test
     void payloadThatCannotBeReadCostsNoDelivery() {
-        TaskQueue queue = altered().taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(altered());
         await(queue.putAsync(LARGE));
         refuseNext("get");
 
@@ -140,7 +140,7 @@ final class TaskFaultTest extends RecipeContract {
 
     @Test
     void refusedTicketFailsTheCallersThatWait() {
-        TaskQueue queue = altered().taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(altered());
         put(queue, 1);
         refuseNext("enqueueAll");
 
@@ -152,7 +152,7 @@ final class TaskFaultTest extends RecipeContract {
     @Test
     void pollThatCannotReadDoesNotCallTheQueueEmpty() throws InterruptedException {
         allowBlockingCalls();
-        TaskQueue queue = altered().taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(altered());
         refuseNext("list");
 
         assertThatThrownBy(() -> queue.poll(Duration.ZERO)).isInstanceOf(TooLargeException.class);
@@ -166,7 +166,7 @@ final class TaskFaultTest extends RecipeContract {
         allowBlockingCalls();
         Quorate client = open("a", Duration.ofSeconds(10));
         Session session = session(client);
-        TaskQueue queue = client.taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(client);
         Duration timeout = Duration.ofMillis(millis);
         long begun = time().ticker().nanos();
 
@@ -183,7 +183,7 @@ final class TaskFaultTest extends RecipeContract {
     void leaseEndsWhenItsTaskIsDone() throws InterruptedException {
         allowBlockingCalls();
         Quorate client = open("a");
-        TaskQueue queue = client.taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(client);
         put(queue, 2);
         TaskLease first = queue.take(SECOND);
         TaskLease second = queue.take(SECOND);
@@ -206,7 +206,7 @@ final class TaskFaultTest extends RecipeContract {
 
     @Test
     void refusedReturnOfATaskIsRepeated() {
-        TaskQueue queue = altered().taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(altered());
         put(queue, 1);
         TaskLease task = await(queue.takeAsync());
         refuseNext("commit");
@@ -222,13 +222,13 @@ final class TaskFaultTest extends RecipeContract {
     void operatorChangesOnlyTheTaskThatTheViewShowed() throws InterruptedException {
         allowBlockingCalls();
         Quorate client = altered();
-        TaskQueue queue = client.taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(client);
         put(queue, 1);
         TaskQueue.Task seen = queue.view().waiting().get(0);
-        assertThat(client.taskQueue("another").delete(seen)).isFalse();
+        assertThat(TaskQueue.builder("another").build(client).delete(seen)).isFalse();
         refuseNext("commit");
         assertThatThrownBy(() -> queue.delete(seen)).isInstanceOf(TooLargeException.class);
-        TaskQueue other = open("other").taskQueue(NAME);
+        TaskQueue other = TaskQueue.builder(NAME).build(open("other"));
         faults.put("commit", call -> other.putBackAsync(seen).thenCompose(done -> (CompletableFuture<?>) call.get()));
 
         assertThat(queue.delete(seen)).isFalse();
@@ -260,7 +260,7 @@ final class TaskFaultTest extends RecipeContract {
     void idleConsumerLeavesOnlyAfterItsLastTask() {
         Quorate client = open("a");
         ServiceState idle = fixture().audit();
-        TaskQueue queue = client.taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(client);
         put(queue, 1);
         TaskLease task = await(queue.takeAsync());
 
@@ -275,7 +275,7 @@ final class TaskFaultTest extends RecipeContract {
 
     @Test
     void idleConsumerLeavesOnceNoTaskHasADelay() {
-        TaskQueue queue = open("a").taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(open("a"));
         ServiceState idle = fixture().audit();
         put(queue, 1);
         await(await(queue.takeAsync()).closeAsync());
@@ -292,8 +292,8 @@ final class TaskFaultTest extends RecipeContract {
     @Test
     void closingClientWaitsFiveSecondsForTheReturnOfItsTask() {
         Quorate client = altered();
-        put(client.taskQueue(NAME), 1);
-        await(client.taskQueue(NAME).takeAsync());
+        put(TaskQueue.builder(NAME).build(client), 1);
+        await(TaskQueue.builder(NAME).build(client).takeAsync());
         faults.put("commit", call -> new CompletableFuture<>());
 
         CompletableFuture<Void> closed = client.closeAsync();

@@ -9,6 +9,7 @@ import io.quorate.OwnershipLostException;
 import io.quorate.Quorate;
 import io.quorate.Subscription;
 import io.quorate.discovery.Endpoint;
+import io.quorate.discovery.ServiceRegistration;
 import io.quorate.lease.Lease;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
@@ -43,14 +44,15 @@ final class TaskOutageTest extends RecipeContract {
     @ValueSource(booleans = {true, false})
     void consumerThatMissedAnotherOneGetsItsTask(boolean crashes) {
         Quorate worker = open("worker", Duration.ofSeconds(10));
-        CompletableFuture<TaskLease> next = worker.taskQueue(NAME).takeAsync();
+        CompletableFuture<TaskLease> next =
+                TaskQueue.builder(NAME).build(worker).takeAsync();
         time().advance(Duration.ofSeconds(1));
         Session paused = session(worker);
         fixture().cut(paused);
 
         Quorate visitor = open("visitor");
-        put(visitor.taskQueue(NAME), 1);
-        await(visitor.taskQueue(NAME).takeAsync());
+        put(TaskQueue.builder(NAME).build(visitor), 1);
+        await(TaskQueue.builder(NAME).build(visitor).takeAsync());
         if (crashes) {
             fixture().expire(session(visitor));
         }
@@ -64,12 +66,12 @@ final class TaskOutageTest extends RecipeContract {
     @ValueSource(ints = {3, 600})
     void defaultsOutlastAnOutageOfTheDatabase(int seconds) {
         int tasks = seconds == 3 ? 100 : 10;
-        TaskQueue queue = open("producer").taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(open("producer"));
         put(queue, tasks);
         List<TaskLease> done = new ArrayList<>();
         Duration end = now().plusSeconds(seconds);
         for (String owner : List.of("a", "b", "c")) {
-            work(open(owner).taskQueue(NAME), task -> {
+            work(TaskQueue.builder(NAME).build(open(owner)), task -> {
                 if (now().compareTo(end) < 0) {
                     task.close();
                 } else {
@@ -86,7 +88,9 @@ final class TaskOutageTest extends RecipeContract {
 
     @Test
     void delayDoublesAcrossConsumersUpToItsLimit() {
-        List<TaskQueue> queues = List.of(open("a").taskQueue(NAME), open("b").taskQueue(NAME));
+        List<TaskQueue> queues = List.of(
+                TaskQueue.builder(NAME).build(open("a")),
+                TaskQueue.builder(NAME).build(open("b")));
         put(queues.get(0), 1);
         List<Long> delays = new ArrayList<>();
         Duration begin = now();
@@ -104,7 +108,7 @@ final class TaskOutageTest extends RecipeContract {
 
     @Test
     void delayedTaskIsOvertakenAndThenComesFirst() {
-        TaskQueue queue = open("a").taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(open("a"));
         put(queue, 10);
         failTwice(queue);
 
@@ -133,7 +137,7 @@ final class TaskOutageTest extends RecipeContract {
         TaskQueue failing = delay(Duration.ofSeconds(30)).build(open("a"));
         put(failing, 1);
         failTwice(failing);
-        TaskQueue queue = open("b").taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(open("b"));
 
         List<Boolean> found = new ArrayList<>();
         for (int poll = 0; poll < 4; poll++) {
@@ -155,7 +159,8 @@ final class TaskOutageTest extends RecipeContract {
         eventually(() -> session.state() == SessionState.SUSPENDED, "the connection is lost");
         Duration before = now();
 
-        assertThat(client.taskQueue(NAME).poll(Duration.ofMillis(200))).isEmpty();
+        assertThat(TaskQueue.builder(NAME).build(client).poll(Duration.ofMillis(200)))
+                .isEmpty();
 
         assertThat(now().minus(before)).isEqualTo(Duration.ofMillis(200));
         fixture().restore(session);
@@ -186,7 +191,8 @@ final class TaskOutageTest extends RecipeContract {
 
         for (int run = 0; run < 3; run++) {
             Quorate consumer = open("a");
-            found.add(take(consumer.taskQueue(NAME), Duration.ofSeconds(4)).isPresent());
+            found.add(take(TaskQueue.builder(NAME).build(consumer), Duration.ofSeconds(4))
+                    .isPresent());
             await(consumer.closeAsync());
         }
 
@@ -213,7 +219,8 @@ final class TaskOutageTest extends RecipeContract {
         TaskQueue queue = TaskQueue.builder(NAME).maxDeliveries(1).build(open("producer"));
         put(queue, 1);
         Quorate consumer = open("a");
-        CompletableFuture<TaskLease> next = consumer.taskQueue(NAME).takeAsync();
+        CompletableFuture<TaskLease> next =
+                TaskQueue.builder(NAME).build(consumer).takeAsync();
         time().advance(Duration.ofMillis(millis));
 
         await(consumer.closeAsync());
@@ -224,7 +231,7 @@ final class TaskOutageTest extends RecipeContract {
 
     @Test
     void takeThatWasCancelledDoesNotChangeTheOrder() {
-        TaskQueue queue = open("a").taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(open("a"));
         put(queue, 10);
         await(await(queue.takeAsync()).doneAsync());
 
@@ -236,15 +243,15 @@ final class TaskOutageTest extends RecipeContract {
     @Test
     void consumerWithALateWatchKeepsTheOrder() {
         Quorate late = open("late", Duration.ofSeconds(10));
-        TaskQueue other = open("other").taskQueue(NAME);
+        TaskQueue other = TaskQueue.builder(NAME).build(open("other"));
         put(other, 3);
         TaskLease first = await(other.takeAsync());
-        await(await(late.taskQueue(NAME).takeAsync()).doneAsync());
+        await(await(TaskQueue.builder(NAME).build(late).takeAsync()).doneAsync());
         Session paused = session(late);
         fixture().cut(paused);
         await(first.releaseAsync());
 
-        CompletableFuture<TaskLease> next = late.taskQueue(NAME).takeAsync();
+        CompletableFuture<TaskLease> next = TaskQueue.builder(NAME).build(late).takeAsync();
         time().advance(Duration.ofMillis(100));
         fixture().restore(paused);
 
@@ -277,11 +284,11 @@ final class TaskOutageTest extends RecipeContract {
     @Test
     void restartedConsumerGetsItsTaskWhenItsOldSessionEnds() {
         Quorate old = open("a", Duration.ofSeconds(10));
-        put(old.taskQueue(NAME), 2);
-        TaskLease lost = await(old.taskQueue(NAME).takeAsync());
+        put(TaskQueue.builder(NAME).build(old), 2);
+        TaskLease lost = await(TaskQueue.builder(NAME).build(old).takeAsync());
         Session killed = session(old);
         fixture().hang(killed);
-        TaskQueue queue = open("a").taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(open("a"));
 
         assertThat(take(queue, Duration.ofSeconds(1)).orElseThrow().payload().utf8())
                 .isEqualTo("1");
@@ -307,10 +314,12 @@ final class TaskOutageTest extends RecipeContract {
 
     @Test
     void healthyConsumerGetsTheTasksOfABrokenOne() {
-        TaskQueue queue = open("producer").taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(open("producer"));
         List<TaskLease> done = new ArrayList<>();
-        work(open("broken").taskQueue(NAME), TaskLease::close);
-        work(open("healthy").taskQueue(NAME), task -> task.doneAsync().thenRun(() -> done.add(task)));
+        work(TaskQueue.builder(NAME).build(open("broken")), TaskLease::close);
+        work(
+                TaskQueue.builder(NAME).build(open("healthy")),
+                task -> task.doneAsync().thenRun(() -> done.add(task)));
 
         for (int i = 1; i <= 10; i++) {
             put(queue, 1);
@@ -324,7 +333,7 @@ final class TaskOutageTest extends RecipeContract {
         Quorate crashing = open("a");
         TaskQueue queue = TaskQueue.builder(NAME).maxDeliveries(1).build(open("b"));
         put(queue, 1);
-        await(crashing.taskQueue(NAME).takeAsync());
+        await(TaskQueue.builder(NAME).build(crashing).takeAsync());
 
         fixture().expire(session(crashing));
 
@@ -348,7 +357,7 @@ final class TaskOutageTest extends RecipeContract {
     @Test
     void tasksOfTheLostSessionKeepTheirPlace() {
         Quorate client = open("a");
-        TaskQueue queue = client.taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(client);
         put(queue, 10);
         TaskLease lost = await(queue.takeAsync());
 
@@ -361,7 +370,7 @@ final class TaskOutageTest extends RecipeContract {
     @Test
     void evictedConsumerNeitherFinishesNorTakesATask() {
         Quorate client = open("a", Duration.ofSeconds(10));
-        TaskQueue queue = client.taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(client);
         put(queue, 10);
         TaskLease task = await(queue.takeAsync());
         Session unaware = session(client);
@@ -380,10 +389,10 @@ final class TaskOutageTest extends RecipeContract {
     @Test
     void closingClientKeepsItsTaskWhileOtherRecipesEnd() {
         Quorate client = open("a");
-        TaskQueue queue = client.taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(client);
         put(queue, 1);
         TaskLease task = await(queue.takeAsync());
-        client.registerService("shop", new Endpoint("localhost", 1));
+        ServiceRegistration.builder("shop", new Endpoint("localhost", 1)).start(client);
         time().advance(Duration.ofSeconds(1));
 
         CompletableFuture<Void> closed = client.closeAsync();
@@ -407,7 +416,7 @@ final class TaskOutageTest extends RecipeContract {
     @Test
     void idleConsumerRemovesItsEmptyQueue() {
         Quorate client = open("a");
-        TaskQueue queue = client.taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(client);
         put(queue, 1);
         await(await(queue.takeAsync()).doneAsync());
 
@@ -430,7 +439,7 @@ final class TaskOutageTest extends RecipeContract {
     }
 
     private static void work(TaskQueue queue, Consumer<TaskLease> worker) {
-        var unused = queue.takeAsync().thenAccept(task -> {
+        queue.takeAsync().thenAccept(task -> {
             worker.accept(task);
             work(queue, worker);
         });

@@ -53,7 +53,7 @@ final class CachingWatcherTest extends ModelClients {
     }
 
     private static CachingWatcher<String> watch(Quorate client) {
-        return (CachingWatcher<String>) client.context().watch("text", "a", KEY, new Text());
+        return (CachingWatcher<String>) CachingWatcher.start(client, "text", "a", KEY, new Text());
     }
 
     @Test
@@ -114,7 +114,7 @@ final class CachingWatcherTest extends ModelClients {
 
         // The new session reads first, so that it cannot show an older state.
         refuse("get");
-        fixture().expire(await(client.session()));
+        fixture().expire(await(client.context().session()));
         put(open("b"), "later");
         eventually(() -> watcher.lastFailure().isPresent(), "the read was refused");
         assertThat(watcher.current()).isEmpty();
@@ -150,8 +150,7 @@ final class CachingWatcherTest extends ModelClients {
         Quorate client = open("a");
         CachingWatcher<String> watcher = watch(client);
         time().after(MINUTE.dividedBy(2), () -> {
-            var unused = client.commitAsync(
-                    Commit.builder().create(KEY, Bytes.utf8("other")).build());
+            client.commitAsync(Commit.builder().create(KEY, Bytes.utf8("other")).build());
         });
         long begun = time().ticker().nanos();
 

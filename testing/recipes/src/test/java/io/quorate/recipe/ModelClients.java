@@ -85,7 +85,7 @@ public abstract class ModelClients extends RecipeContract {
     }
 
     protected final void put(Quorate client, String value) {
-        await(client.context().update(KEY, found -> Update.put(Bytes.utf8(value), true)));
+        await(Update.run(client, KEY, found -> Update.put(Bytes.utf8(value), true)));
     }
 
     protected final Optional<Bytes> valueOf(Quorate client, Key key) {

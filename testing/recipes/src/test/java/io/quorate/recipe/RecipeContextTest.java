@@ -87,13 +87,13 @@ final class RecipeContextTest extends ModelClients {
         parts.onClose(action("part"));
 
         CompletableFuture<Void> closed = client.closeAsync();
-        parts.ensureOpen();
+        parts.ensureNotClosing();
         client.context().ensureNotClosed();
-        assertThatThrownBy(client.context()::ensureOpen).isInstanceOf(SessionClosedException.class);
+        assertThatThrownBy(client.context()::ensureNotClosing).isInstanceOf(SessionClosedException.class);
         task.complete(true);
         await(closed);
 
-        assertThatThrownBy(parts::ensureOpen).isInstanceOf(SessionClosedException.class);
+        assertThatThrownBy(parts::ensureNotClosing).isInstanceOf(SessionClosedException.class);
         assertThatThrownBy(parts::ensureNotClosed).isInstanceOf(SessionClosedException.class);
         assertThat(calls).containsExactly("owner");
     }

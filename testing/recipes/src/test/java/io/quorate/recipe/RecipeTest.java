@@ -82,7 +82,7 @@ final class RecipeTest extends ModelClients {
 
         recipe.serialExecutor().execute(() -> {
             recipe.begin();
-            var unused = recipe.closeAsync();
+            recipe.closeAsync();
         });
 
         assertThat(recipe.calls).containsExactly("close");
@@ -256,7 +256,7 @@ final class RecipeTest extends ModelClients {
         };
 
         recipe.serialExecutor().execute(() -> {
-            var unused = recipe.closeAsync();
+            recipe.closeAsync();
             recipe.close();
         });
 

@@ -56,20 +56,21 @@ final class ThrowingRecipeTest extends RecipeContract {
         Quorate client = open("a");
         AtomicBoolean throwsNext = new AtomicBoolean();
         Projection<SortedMap<Key, Entry>> entries = Projection.entries();
-        Watcher<SortedMap<Key, Entry>> watcher = client.context().watch("things", "all", ROOT, new Projection<>() {
-            @Override
-            public SortedMap<Key, Entry> empty() {
-                return entries.empty();
-            }
+        Watcher<SortedMap<Key, Entry>> watcher =
+                CachingWatcher.start(client, "things", "all", ROOT, new Projection<>() {
+                    @Override
+                    public SortedMap<Key, Entry> empty() {
+                        return entries.empty();
+                    }
 
-            @Override
-            public SortedMap<Key, Entry> apply(WatchBatch batch) {
-                if (throwsNext.getAndSet(false)) {
-                    throw new IllegalStateException("a bug");
-                }
-                return entries.apply(batch);
-            }
-        });
+                    @Override
+                    public SortedMap<Key, Entry> apply(WatchBatch batch) {
+                        if (throwsNext.getAndSet(false)) {
+                            throw new IllegalStateException("a bug");
+                        }
+                        return entries.apply(batch);
+                    }
+                });
         eventually(watcher::isConnected, "the first state has arrived");
 
         throwsNext.set(true);

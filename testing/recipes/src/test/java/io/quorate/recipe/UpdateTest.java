@@ -23,7 +23,7 @@ final class UpdateTest extends ModelClients {
 
     /** Carries out a decision, and returns whether the entry existed when it was made. */
     private boolean existed(Quorate client, Function<Boolean, Update<Boolean>> decision) {
-        return await(client.context().update(KEY, found -> decision.apply(found.isPresent())));
+        return await(Update.run(client, KEY, found -> decision.apply(found.isPresent())));
     }
 
     @Test
@@ -42,7 +42,7 @@ final class UpdateTest extends ModelClients {
     @Test
     void concurrentUpdatesLoseNothing() {
         List<CompletableFuture<Integer>> lengths = Stream.of(open("a"), open("b"), open("c"), open("d"))
-                .map(client -> client.context().<Integer>update(KEY, found -> {
+                .map(client -> Update.<Integer>run(client, KEY, found -> {
                     int length = found.map(Entry::value).map(Bytes::size).orElse(0) + 1;
                     return Update.put(Bytes.utf8("x".repeat(length)), length);
                 }))
@@ -75,12 +75,12 @@ final class UpdateTest extends ModelClients {
         for (Update<Boolean> update : List.of(
                 Update.put(OWN, true).guardedBy(fails).guardedBy(holds),
                 Update.delete(true).guardedBy(holds).guardedBy(fails))) {
-            assertThatThrownBy(() -> await(client.context().update(KEY, found -> update)))
+            assertThatThrownBy(() -> await(Update.run(client, KEY, found -> update)))
                     .isInstanceOf(CommitFailedException.class);
         }
         assertThat(valueOf(client, KEY)).contains(Bytes.utf8("old"));
 
-        await(client.context().update(KEY, found -> Update.delete(true).guardedBy(holds)));
+        await(Update.run(client, KEY, found -> Update.delete(true).guardedBy(holds)));
         assertThat(valueOf(client, KEY)).isEmpty();
     }
 
@@ -88,7 +88,7 @@ final class UpdateTest extends ModelClients {
     void exceptionOfTheFunctionFailsTheUpdate() {
         RuntimeException thrown = new IllegalArgumentException("thrown by the test");
 
-        CompletableFuture<Object> update = open("a").context().update(KEY, found -> {
+        CompletableFuture<Object> update = Update.run(open("a"), KEY, found -> {
             throw thrown;
         });
 
@@ -99,7 +99,7 @@ final class UpdateTest extends ModelClients {
     void cancelledUpdateDecidesNothing() {
         Quorate client = open("a");
         List<Runnable> waiting = new ArrayList<>();
-        CompletableFuture<Boolean> update = client.context().update(KEY, waiting::add, found -> Update.put(OWN, true));
+        CompletableFuture<Boolean> update = Update.run(client, KEY, waiting::add, found -> Update.put(OWN, true));
         eventually(() -> !waiting.isEmpty(), "the entry was read");
 
         update.cancel(false);

@@ -10,6 +10,7 @@ import io.quorate.OutcomeUnknownException;
 import io.quorate.Quorate;
 import io.quorate.Subscription;
 import io.quorate.barrier.Arrival;
+import io.quorate.barrier.DistributedBarrier;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.group.Membership;
@@ -18,6 +19,7 @@ import io.quorate.job.ScheduledJob;
 import io.quorate.lease.Lease.LossCause;
 import io.quorate.lease.LockLease;
 import io.quorate.lock.DistributedSemaphore;
+import io.quorate.queue.TaskQueue;
 import io.quorate.recipes.testing.ImposedLimit;
 import io.quorate.recipes.testing.ImposedLimit.Kind;
 import io.quorate.spi.testing.BackendFixture;
@@ -135,14 +137,16 @@ final class RefusedRequestsTest extends RecipeContract {
     @Test
     void refusedReadOfAPayloadDoesNotCountAsADelivery() {
         Quorate other = open("other");
-        await(other.taskQueue(NAME).putAsync(Bytes.of(new byte[2000])));
+        await(TaskQueue.builder(NAME).build(other).putAsync(Bytes.of(new byte[2000])));
         Limited limited = new Limited(Kind.READS);
         limited.reach(0);
 
-        assertThatThrownBy(() -> await(limited.client.taskQueue(NAME).takeAsync()))
+        assertThatThrownBy(() ->
+                        await(TaskQueue.builder(NAME).build(limited.client).takeAsync()))
                 .matches(Reason.OVERLOADED::isReasonOf);
 
-        assertThat(await(other.taskQueue(NAME).takeAsync()).deliveries()).isEqualTo(1);
+        assertThat(await(TaskQueue.builder(NAME).build(other).takeAsync()).deliveries())
+                .isEqualTo(1);
     }
 
     @Test
@@ -186,7 +190,8 @@ final class RefusedRequestsTest extends RecipeContract {
         Limited limited = new Limited(Kind.WATCHES);
         limited.reach(0);
 
-        CompletableFuture<Arrival> entering = limited.client.barrier(NAME, 2).enterAsync(Duration.ofSeconds(4));
+        CompletableFuture<Arrival> entering =
+                DistributedBarrier.of(limited.client, NAME, 2).enterAsync(Duration.ofSeconds(4));
         passSeconds(4);
 
         assertThat(entering).isDone();

@@ -129,7 +129,7 @@ final class ShardTaskTest extends ShardsOnModel {
 
     private void evict() {
         Quorate operator = open("operator");
-        try (var watcher = operator.watchShards(NAME)) {
+        try (var watcher = ShardOwner.watch(operator, NAME)) {
             ShardMap map = await(watcher.awaitAsync(each -> each.ownerOf("any").isPresent()));
             log.operatorDeletes();
             assertThat(await(operator.admin().evict(map.ownerOf("any").orElseThrow())))

@@ -21,7 +21,7 @@ class FreePortsTest {
         public static void main(String[] args) throws IOException {
             FreePorts.find(Integer.parseInt(args[0])).forEach(System.out::println);
             System.out.println("done");
-            int unused = System.in.read();
+            System.in.read();
         }
     }
 

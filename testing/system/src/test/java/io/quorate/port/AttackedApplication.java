@@ -40,7 +40,7 @@ final class AttackedApplication {
 
     private static void writeInNewSession(EmbeddedEnsemble ensemble) throws InterruptedException {
         try (Quorate other = Quorate.open(ensemble.backend())) {
-            Session session = other.session().join();
+            Session session = other.context().session().join();
             Key key = Key.of("/written");
             session.commit(Commit.builder()
                             .create(key, Bytes.of(new byte[100_000]))

@@ -142,7 +142,7 @@ final class Attacker implements AutoCloseable {
 
     private HostileConnection session(int timeoutMillis) throws IOException {
         HostileConnection connection = connect(address());
-        boolean unused = connection.openSession(timeoutMillis);
+        connection.openSession(timeoutMillis);
         return connection;
     }
 

@@ -2,7 +2,7 @@ package io.quorate.port;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.support.Gate;
+import io.quorate.support.Full;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** One round of {@link HostileTraffic}. Only Linux has all loopback addresses by default. */
 @Timeout(300)
 @EnabledOnOs(OS.LINUX)
-@Gate
+@Full
 final class HostileTrafficTest {
 
     @Test

@@ -44,7 +44,7 @@ final class LongNamesTest {
                         ? Quorate.open(ensemble.backend())
                         : Quorate.open("zookeeper://" + port.connectString());
                 CuratorFramework curator = curator(port)) {
-            Session session = client.session().join();
+            Session session = client.context().session().join();
             Set<Key> seen = ConcurrentHashMap.newKeySet();
             session.watch(
                     PARENT,

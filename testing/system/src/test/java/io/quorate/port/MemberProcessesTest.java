@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.embedded.EnsembleMember;
 import io.quorate.embedded.MemberOptions;
 import io.quorate.support.FreePorts;
+import io.quorate.support.Gate;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The members of an ensemble, each in a process of its own, serve ZooKeeper clients. */
 @Timeout(300)
+@Gate
 final class MemberProcessesTest {
 
     private static final int SIZE = 3;

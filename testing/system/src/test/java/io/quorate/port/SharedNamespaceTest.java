@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.CommitFailedException.Reason;
 import io.quorate.Key;
 import io.quorate.Quorate;
+import io.quorate.barrier.DistributedCountDownLatch;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.ZooKeeperPort;
 import io.quorate.lease.LockLease;
@@ -37,14 +38,14 @@ final class SharedNamespaceTest {
                 assertThat(own.lock("report").view().holders())
                         .singleElement()
                         .satisfies(holder -> assertThat(holder.session())
-                                .isEqualTo(remote.session().join().id()));
+                                .isEqualTo(remote.context().session().join().id()));
                 assertThat(lease.isHeld()).isTrue();
             }
             assertThat(own.lock("report").acquire().isHeld()).isTrue();
             assertThat(remote.lock("report").tryAcquire()).isEmpty();
 
-            for (Session session :
-                    List.of(own.session().join(), remote.session().join())) {
+            for (Session session : List.of(
+                    own.context().session().join(), remote.context().session().join())) {
                 assertThat(session.enqueue(Key.of("/queue"), "w", null)
                                 .join()
                                 .key()
@@ -54,7 +55,7 @@ final class SharedNamespaceTest {
             }
 
             // The nodes of the adapter are no entries.
-            Session session = own.session().join();
+            Session session = own.context().session().join();
             assertThat(session.list(Key.ROOT, Listing.Content.KEYS, Read.LATEST)
                             .join()
                             .keys())
@@ -100,9 +101,10 @@ final class SharedNamespaceTest {
                 ZooKeeperPort port = ensemble.openZooKeeperPort();
                 Quorate own = Quorate.open(ensemble.backend());
                 Quorate remote = Quorate.open("zookeeper://" + port.connectString() + namespace)) {
-            remote.session().join().enqueue(queue, "longlabel", null).join();
+            remote.context().session().join().enqueue(queue, "longlabel", null).join();
 
-            assertThatThrownBy(() -> own.session()
+            assertThatThrownBy(() -> own.context()
+                            .session()
                             .join()
                             .enqueue(Key.of(namespace + queue), "x", null)
                             .join())
@@ -119,7 +121,8 @@ final class SharedNamespaceTest {
                 CuratorFramework curator = curator(port)) {
             curator.create().creatingParentsIfNeeded().forPath("/latches/start/part/foreign");
 
-            assertThatThrownBy(() -> own.countDownLatch("start", 2).reset())
+            assertThatThrownBy(
+                            () -> DistributedCountDownLatch.of(own, "start", 2).reset())
                     .matches(Reason.HAS_CHILDREN::isReasonOf, "HAS_CHILDREN");
         }
     }

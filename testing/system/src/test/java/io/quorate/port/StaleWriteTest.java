@@ -17,6 +17,7 @@ import io.quorate.embedded.ZooKeeperPort;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.Ticket;
+import io.quorate.support.Gate;
 import io.quorate.value.AtomicValue;
 import io.quorate.value.AtomicValue.Versioned;
 import io.quorate.value.ValueCodec;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A write that expects an entry fails after a client of any kind has deleted the entry and created it again. */
 @Timeout(120)
+@Gate
 final class StaleWriteTest {
 
     private static final Key NAMESPACE = Key.of("/shop");
@@ -201,7 +203,7 @@ final class StaleWriteTest {
     }
 
     private Session session(Kind kind) throws InterruptedException {
-        return open(kind).session().join();
+        return open(kind).context().session().join();
     }
 
     private Quorate open(Kind kind) throws InterruptedException {

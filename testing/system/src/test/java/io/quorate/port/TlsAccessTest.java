@@ -147,7 +147,8 @@ final class TlsAccessTest {
             try (Quorate own = SHOP.open(member.backend());
                     LockLease lease = own.lock("report").acquire()) {
                 String ticket = "/shop"
-                        + own.session()
+                        + own.context()
+                                .session()
                                 .join()
                                 .list(Key.of("/locks/report"), Listing.Content.KEYS, Read.LATEST)
                                 .join()

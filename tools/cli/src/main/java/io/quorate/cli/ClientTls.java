@@ -47,7 +47,7 @@ final class ClientTls implements AutoCloseable {
     /** Returns the settings of a client without a certificate. */
     static ClientTls anonymous(Path authorities) {
         // ZooKeeper's client would report a wrong file only as a timeout.
-        Certificate[] unused = certificates(authorities);
+        certificates(authorities);
         return new ClientTls(authorities);
     }
 
@@ -143,7 +143,7 @@ final class ClientTls implements AutoCloseable {
     public void close() {
         if (keyStore != null) {
             // A file that remains is useless without the password.
-            boolean unused = keyStore.toFile().delete();
+            keyStore.toFile().delete();
         }
     }
 }

@@ -137,7 +137,7 @@ final class JobCommand implements Runnable {
     int runNow(@Parameters(paramLabel = "NAME", description = NAME) String name) throws InterruptedException {
         try (Quorate quorate = parent.open()) {
             ScheduledJob job = handle(quorate, name);
-            JobSnapshot unused = existing(job);
+            existing(job);
             job.runNow();
             boolean isServed =
                     Queues.read(quorate.admin().watchQueues(Kind.JOB)).containsKey(name);
@@ -163,7 +163,7 @@ final class JobCommand implements Runnable {
             throws InterruptedException {
         try (Quorate quorate = parent.open()) {
             ScheduledJob job = handle(quorate, name);
-            JobSnapshot unused = existing(job);
+            existing(job);
             job.pause(reason);
             parent.output().line("paused", "paused");
             return 0;
@@ -174,7 +174,7 @@ final class JobCommand implements Runnable {
     int resume(@Parameters(paramLabel = "NAME", description = NAME) String name) throws InterruptedException {
         try (Quorate quorate = parent.open()) {
             ScheduledJob job = handle(quorate, name);
-            JobSnapshot unused = existing(job);
+            existing(job);
             job.resume();
             Optional<Instant> next = job.view().nextDueAt();
             parent.output().line("resumed", next.<Object>map(due -> due).orElse("resumed"));

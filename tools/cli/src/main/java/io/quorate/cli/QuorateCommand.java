@@ -207,7 +207,7 @@ public final class QuorateCommand implements Runnable {
         line.setParameterExceptionHandler((e, args) -> {
             CommandLine wrong = e.getCommandLine();
             wrong.getErr().println("quorate: " + Output.escaped(String.valueOf(e.getMessage())));
-            boolean unused = UnmatchedArgumentException.printSuggestions(e, wrong.getErr());
+            UnmatchedArgumentException.printSuggestions(e, wrong.getErr());
             wrong.getErr().println("'" + wrong.getCommandSpec().qualifiedName() + " --help' shows the usage");
             return FAILED;
         });

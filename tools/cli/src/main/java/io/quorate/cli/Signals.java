@@ -93,7 +93,7 @@ final class Signals implements AutoCloseable {
      */
     synchronized void beginQueueing() throws InterruptedException {
         if (received != 0) {
-            boolean unused = Thread.interrupted();
+            Thread.interrupted();
             throw new InterruptedException();
         }
         isQueueing = true;

@@ -53,7 +53,7 @@ final class TreeCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         try (Quorate quorate = parent.open()) {
-            Session session = answer(quorate, quorate.session());
+            Session session = answer(quorate, quorate.context().session());
             Deque<Key> unread = new ArrayDeque<>(List.of(Key.of(key)));
             List<Map<String, Object>> rows = new ArrayList<>();
             while (!unread.isEmpty() && rows.size() < limit) {

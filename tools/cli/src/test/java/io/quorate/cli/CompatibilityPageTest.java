@@ -20,13 +20,35 @@ final class CompatibilityPageTest {
 
     @Test
     void everyPackageIsClassified() throws IOException {
-        String section =
-                find("(?s)\n## Packages\n(.*?)\n## ", page()).findFirst().orElseThrow();
-        Set<String> packages = new TreeSet<>();
+        assertThat(packagesAfter("## Levels of the API", "## ")).containsExactlyInAnyOrderElementsOf(packagesWith(""));
+    }
+
+    @Test
+    void packagesCarryTheLevelThatThePageNames() throws IOException {
+        assertThat(packagesAfter("**Incubating**", "**"))
+                .containsExactlyInAnyOrderElementsOf(packagesWith("^@Incubating\n(?:@.*\n)*"));
+        assertThat(packagesAfter("**For authors**", "**"))
+                .containsExactlyInAnyOrderElementsOf(packagesWith("^@ForAuthors\n(?:@.*\n)*"));
+    }
+
+    @Test
+    void japicmpLeavesOutExactlyTheInternalPackages() throws IOException {
+        assertThat(find("<exclude>(io\\.quorate.*)</exclude>", Files.readString(ROOT.resolve("pom.xml"))))
+                .containsExactlyInAnyOrderElementsOf(packagesAfter("**Internal**", "## "));
+    }
+
+    @Test
+    void everyLibraryChecksItsApi() throws IOException {
+        List<String> internal = packagesAfter("**Internal**", "## ");
         for (Path module : publishedModules()) {
-            packages.addAll(findInSources("(?m)^package (.*);", module));
+            if (!internal.containsAll(findInSources("(?m)^package (.*);", module))) {
+                try (Stream<Path> files = Files.walk(module.resolve("src"))) {
+                    assertThat(files.anyMatch(file -> file.endsWith("ApiTest.java")))
+                            .as("%s needs a test: final class ApiTest extends ApiContract {}", module)
+                            .isTrue();
+                }
+            }
         }
-        assertThat(find("`(io\\.quorate[a-z.]*)`", section)).containsExactlyInAnyOrderElementsOf(packages);
     }
 
     @Test
@@ -42,6 +64,23 @@ final class CompatibilityPageTest {
         assertThat(expected)
                 .contains("/locks", "quorate job 1")
                 .allMatch(name -> page.contains("`" + name + "`") || page.contains("`" + name + "/"));
+    }
+
+    /** Returns the packages that the page names between the lines that begin with two strings. */
+    private static List<String> packagesAfter(String start, String end) throws IOException {
+        String section = find("(?s)\n" + Pattern.quote(start) + "(.*?)\n" + Pattern.quote(end), page())
+                .findFirst()
+                .orElseThrow();
+        return find("`(io\\.quorate[a-z.]*)`", section).toList();
+    }
+
+    /** Returns the published packages whose declaration follows a regular expression. */
+    private static Set<String> packagesWith(String annotations) throws IOException {
+        Set<String> packages = new TreeSet<>();
+        for (Path module : publishedModules()) {
+            packages.addAll(findInSources("(?m)" + annotations + "^package (.*);", module));
+        }
+        return packages;
     }
 
     private static String page() throws IOException {

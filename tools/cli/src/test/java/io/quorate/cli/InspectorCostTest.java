@@ -8,7 +8,7 @@ import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.ZooKeeperPort;
 import io.quorate.inspector.Inspector;
 import io.quorate.lease.LockLease;
-import io.quorate.support.Gate;
+import io.quorate.support.Full;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -29,7 +29,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** Measures what an open page of the inspector costs a backend with 1,000 sessions that hold 10,000 locks. */
-@Gate
+@Full
 final class InspectorCostTest {
 
     private static final int SESSIONS = 1_000;

@@ -67,7 +67,8 @@ final class InterruptedCommandsTest {
 
     private static void assertComplete(String uri, long oldToken) throws InterruptedException {
         try (Quorate client = Quorate.open(uri)) {
-            assertThat(client.session()
+            assertThat(client.context()
+                            .session()
                             .join()
                             .list(DATA, Listing.Content.KEYS, Read.LATEST)
                             .join()
@@ -105,7 +106,7 @@ final class InterruptedCommandsTest {
     /** Kills the command at a random time after it has begun its work. It may finish before. */
     private void kill(int withinMillis, Object... arguments) throws Exception {
         Process process = start(directory, arguments);
-        String unused = process.inputReader(StandardCharsets.UTF_8).readLine();
+        process.inputReader(StandardCharsets.UTF_8).readLine();
         if (!process.waitFor(random.nextInt(withinMillis), TimeUnit.MILLISECONDS)) {
             process.destroyForcibly().waitFor();
         }

@@ -14,6 +14,7 @@ import io.quorate.embedded.EnsembleMember;
 import io.quorate.embedded.MemberOptions;
 import io.quorate.embedded.MemberSecurity;
 import io.quorate.support.FreePorts;
+import io.quorate.support.Gate;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** Runs the commands of the page "When data is lost" in their order, and types the answers. */
 @Timeout(180)
 @Isolated("replaces the standard input")
+@Gate
 final class LostDataPageTest {
 
     private static final Path PAGE = Path.of("../../docs/when-data-is-lost.md");

@@ -57,7 +57,7 @@ final class MoveTest {
             assertThat(lease.isHeld()).isFalse();
             try (Quorate moved = Quorate.open(target)) {
                 shop.check(moved);
-                LockLease unused = shop.work(moved);
+                shop.work(moved);
             }
             assertThat(shop.dueTimes).doesNotHaveDuplicates();
             assertThatThrownBy(() -> old.lock("orders").acquire(Duration.ofMinutes(1)))

@@ -8,12 +8,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.Bytes;
 import io.quorate.Quorate;
 import io.quorate.SessionId;
+import io.quorate.barrier.DistributedBarrier;
+import io.quorate.barrier.DistributedCountDownLatch;
 import io.quorate.breaker.BreakerSnapshot;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.config.ConfigEntries;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.discovery.Endpoint;
+import io.quorate.discovery.ServiceBalancer;
 import io.quorate.discovery.ServiceSnapshot;
 import io.quorate.job.JobSnapshot;
 import io.quorate.job.ScheduledJob;
@@ -47,14 +50,14 @@ final class NewInstance {
         assertThat(client.watchGroup("staff").await(LIMIT).members())
                 .extracting(member -> member.owner() + " " + member.data().utf8())
                 .containsExactly("old first\nsecond");
-        checkService(client.watchService("cart").await(LIMIT));
-        assertThat(client.watchShards("tenants").await(LIMIT).owners())
+        checkService(ServiceBalancer.builder("cart").start(client).await(LIMIT));
+        assertThat(ShardOwner.watch(client, "tenants").await(LIMIT).owners())
                 .extracting(owner -> owner.flatMap(Contender::address).orElse(""))
                 .containsExactly("old.example:1", "old.example:1");
         assertThat(client.configPublisher("limits").status().onCanary())
                 .extracting(ConfigPublisher.Status.Instance::owner)
                 .containsExactly("old");
-        assertThat(client.taskQueue("mails").view().taken())
+        assertThat(TaskQueue.builder("mails").build(client).view().taken())
                 .extracting(task ->
                         task.consumer().orElse("") + " " + task.payload().utf8())
                 .containsExactly("old taken");
@@ -66,7 +69,7 @@ final class NewInstance {
                 .extracting(BreakerSnapshot.Window::calls)
                 .containsExactly(new CircuitBreaker.CallCounts(1, 1, 0));
         // The old instance is the other party.
-        client.barrier("pair", 2).enter(LIMIT).close();
+        DistributedBarrier.of(client, "pair", 2).enter(LIMIT).close();
 
         Contender leader = client.watchLeader("boss").await(LIMIT).orElseThrow();
         assertThat(leader.address()).contains("old.example:2");
@@ -104,12 +107,14 @@ final class NewInstance {
         finishTasks();
         continueJobs();
 
-        assertThat(client.watchShards("tenants").await(LIMIT).size()).isEqualTo(2);
-        ShardOwner owner = client.shardOwner("tenants", 2, shard -> new CountDownLatch(1).await());
+        assertThat(ShardOwner.watch(client, "tenants").await(LIMIT).size()).isEqualTo(2);
+        ShardOwner owner = ShardOwner.builder("tenants", 2)
+                .task(shard -> new CountDownLatch(1).await())
+                .build(client);
         owner.start();
         until(() -> owner.shards().size() == 2);
 
-        client.barrier("shift", 1).enter(LIMIT).leave(LIMIT);
+        DistributedBarrier.of(client, "shift", 1).enter(LIMIT).leave(LIMIT);
 
         CircuitBreaker bank = client.circuitBreaker("bank");
         until(() -> bank.view().override().isPresent());
@@ -138,8 +143,9 @@ final class NewInstance {
         assertThat(client.atomicLong("last-id").get())
                 .isPositive()
                 .isLessThan(client.idGenerator("orders").next());
-        client.countDownLatch("opening", 2).countDown("lights");
-        assertThat(client.countDownLatch("opening", 2).countedParts()).containsExactly("doors", "lights");
+        DistributedCountDownLatch.of(client, "opening", 2).countDown("lights");
+        assertThat(DistributedCountDownLatch.of(client, "opening", 2).countedParts())
+                .containsExactly("doors", "lights");
     }
 
     private void continueConfigurations() throws InterruptedException {
@@ -165,7 +171,7 @@ final class NewInstance {
     }
 
     private void finishTasks() throws InterruptedException {
-        TaskQueue mails = client.taskQueue("mails");
+        TaskQueue mails = TaskQueue.builder("mails").build(client);
         assertThat(mails.view().setAside())
                 .extracting(task -> task.payload().utf8())
                 .containsExactly("poison");

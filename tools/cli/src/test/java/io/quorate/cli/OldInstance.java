@@ -2,7 +2,8 @@ package io.quorate.cli;
 
 import io.quorate.Bytes;
 import io.quorate.Quorate;
-import io.quorate.barrier.Arrival;
+import io.quorate.barrier.DistributedBarrier;
+import io.quorate.barrier.DistributedCountDownLatch;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigPublisher;
@@ -16,8 +17,6 @@ import io.quorate.job.JobSnapshot;
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
 import io.quorate.leader.LeaderLatch;
-import io.quorate.lease.LockLease;
-import io.quorate.queue.TaskLease;
 import io.quorate.queue.TaskQueue;
 import io.quorate.shard.ShardOwner;
 import io.quorate.spi.Backend;
@@ -119,19 +118,19 @@ final class OldInstance implements AutoCloseable {
     private void storeValues() throws InterruptedException {
         client.atomicLong("sold").addAndGet(42);
         client.atomicValue("motto", ValueCodec.text(), "").updateAndGet(old -> "cheap");
-        client.countDownLatch("opening", 2).countDown("doors");
+        DistributedCountDownLatch.of(client, "opening", 2).countDown("doors");
         client.atomicLong("last-id")
                 .addAndGet(IdGenerator.of(client, "orders", 1L << 60).next());
     }
 
     private void putTasks() throws InterruptedException {
         TaskQueue.builder("mails").maxDeliveries(1).build(client).put(Bytes.utf8("poison"));
-        TaskQueue mails = client.taskQueue("mails");
+        TaskQueue mails = TaskQueue.builder("mails").build(client);
         mails.take(LIMIT).closeAsync().join();
         for (String payload : List.of("taken", "released", LARGE_TASK, "waiting")) {
             mails.put(Bytes.utf8(payload));
         }
-        TaskLease unused = mails.take(LIMIT);
+        mails.take(LIMIT);
         mails.take(LIMIT).releaseAsync().join();
     }
 
@@ -171,8 +170,8 @@ final class OldInstance implements AutoCloseable {
         owner.start();
         until(() -> owner.shards().size() == 2);
 
-        client.barrier("pair", 2).enterAsync(Duration.ofHours(1));
-        Arrival unused = client.barrier("shift", 1).enter(LIMIT);
+        DistributedBarrier.of(client, "pair", 2).enterAsync(Duration.ofHours(1));
+        DistributedBarrier.of(client, "shift", 1).enter(LIMIT);
     }
 
     private ServiceRegistration register(int port) {
@@ -188,14 +187,13 @@ final class OldInstance implements AutoCloseable {
 
     private void acquire() throws InterruptedException {
         for (String name : LOCKS) {
-            LockLease unused = client.lock(name).acquire(LIMIT);
+            client.lock(name).acquire(LIMIT);
         }
         client.lock(LOCKS.get(0)).requestRevocation("deployment");
-        LockLease unusedWriter =
-                client.readWriteLock("stock").writeLock().acquire(LIMIT).downgrade();
-        LockLease unusedReader = client.readWriteLock("stock").readLock().acquire(LIMIT);
+        client.readWriteLock("stock").writeLock().acquire(LIMIT).downgrade();
+        client.readWriteLock("stock").readLock().acquire(LIMIT);
         client.semaphore("tills").setPermits(3);
-        LockLease unusedPermits = client.semaphore("tills").withPermits(2).acquire(LIMIT);
+        client.semaphore("tills").withPermits(2).acquire(LIMIT);
 
         LeaderLatch latch = LeaderLatch.builder("boss").address("old.example:2").build(client);
         latch.start();

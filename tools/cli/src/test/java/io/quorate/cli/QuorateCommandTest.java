@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.Bytes;
 import io.quorate.Quorate;
-import io.quorate.Subscription;
 import io.quorate.Watcher;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.config.ConfigEntries;
@@ -346,7 +345,8 @@ final class QuorateCommandTest {
 
         assertThat(runHere("config", "publish", "shop", "limti=2", "--check-timeout=2m"))
                 .isEqualTo(1);
-        assertThat(err).contains(client.context().ownerName() + ": limti: unknown key; there are limit");
+        assertThat(err)
+                .contains(client.context().sessionOptions().ownerName() + ": limti: unknown key; there are limit");
         assertThat(runHere("config", "publish", "shop", "limit=2", "--dry-run", "--json"))
                 .isZero();
         assertThat(out).containsIgnoringWhitespaces("\"accepted\": true");
@@ -375,7 +375,7 @@ final class QuorateCommandTest {
                         "shop",
                         "limit=3",
                         "--canary",
-                        client.context().ownerName()))
+                        client.context().sessionOptions().ownerName()))
                 .isZero();
         assertThat(runHere(
                         "config",
@@ -447,12 +447,12 @@ final class QuorateCommandTest {
         ShardOwner.builder("carts", 2)
                 .asyncTask(shard -> {
                     CompletableFuture<Void> stopped = new CompletableFuture<>();
-                    Subscription unused = shard.onStop(() -> stopped.complete(null));
+                    shard.onStop(() -> stopped.complete(null));
                     return stopped;
                 })
                 .build(client)
                 .start();
-        try (Watcher<ShardMap> map = client.watchShards("carts")) {
+        try (Watcher<ShardMap> map = ShardOwner.watch(client, "carts")) {
             map.await(
                     shards -> shards.size() == 2 && shards.owners().stream().allMatch(Optional::isPresent), WAIT_LIMIT);
         }

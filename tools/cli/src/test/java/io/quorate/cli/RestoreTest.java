@@ -12,11 +12,10 @@ import io.quorate.Quorate;
 import io.quorate.backup.BackupOptions;
 import io.quorate.cli.TestBackends.Kind;
 import io.quorate.embedded.EmbeddedEnsemble;
-import io.quorate.lease.LockLease;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
-import io.quorate.support.Full;
+import io.quorate.support.Gate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Backups and restores on all kinds of backends. */
 @Timeout(180)
-@Full
+@Gate
 final class RestoreTest {
 
     private static final int ACCOUNTS = 3_000;
@@ -69,7 +68,7 @@ final class RestoreTest {
             InstantSource hourAgo = InstantSource.offset(InstantSource.system(), Duration.ofHours(-1));
             client.admin().backup(file(), BackupOptions.builder().clock(hourAgo).build());
             client.atomicLong("sold").addAndGet(1_000);
-            LockLease unused = shop.work(client);
+            shop.work(client);
         }
         assertThat(run(0, "restore", "--check", file())).contains("/config-history", "/tasks");
 
@@ -83,7 +82,7 @@ final class RestoreTest {
 
             try (Quorate client = Quorate.open(target)) {
                 shop.check(client);
-                LockLease unused = shop.work(client);
+                shop.work(client);
             }
         }
     }
@@ -134,7 +133,7 @@ final class RestoreTest {
             foreign.create("/foreign", new byte[] {1}, ZooDefs.Ids.READ_ACL_UNSAFE, CreateMode.PERSISTENT);
             shop.fill(client);
             assertThat(operator.admin().backup(file()).accessLists()).isOne();
-            LockLease unused = shop.work(client);
+            shop.work(client);
         }
         long ofUnusedNamespace = token(from + "/new");
 
@@ -150,7 +149,7 @@ final class RestoreTest {
             assertThatThrownBy(() -> foreign.setData("/foreign", new byte[0], -1))
                     .isInstanceOf(KeeperException.NoAuthException.class);
             shop.check(client);
-            LockLease unused = shop.work(client);
+            shop.work(client);
         }
         assertThat(token(to + "/new")).isGreaterThan(ofUnusedNamespace);
         try (Quorate operator = Quorate.open(BACKENDS.create(Kind.POSTGRESQL))) {
@@ -193,7 +192,7 @@ final class RestoreTest {
                         .restore(
                                 directory.resolve("backup-" + i),
                                 BackupOptions.builder().clientsStopped(true).build());
-                Session session = restored.session().join();
+                Session session = restored.context().session().join();
                 assertThat(session.snapshot(Key.of("/accounts")).join().entries().stream()
                                 .flatMap(entry -> entry.optionalValue().stream())
                                 .mapToLong(value -> Long.parseLong(value.utf8()))

@@ -5,16 +5,20 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.Bytes;
 import io.quorate.Quorate;
+import io.quorate.barrier.DistributedBarrier;
+import io.quorate.barrier.DistributedCountDownLatch;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.discovery.Endpoint;
+import io.quorate.discovery.ServiceRegistration;
 import io.quorate.job.Schedule;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.lease.Lease;
 import io.quorate.lease.LockLease;
 import io.quorate.queue.TaskLease;
 import io.quorate.queue.TaskQueue;
+import io.quorate.shard.ShardOwner;
 import io.quorate.value.ValueCodec;
 import java.time.Duration;
 import java.time.Instant;
@@ -54,17 +58,17 @@ final class Shop {
 
         client.atomicLong("sold").addAndGet(42);
         client.atomicValue("motto", ValueCodec.text(), "").updateAndGet(old -> "cheap");
-        client.countDownLatch("opening", 2).countDown("doors");
+        DistributedCountDownLatch.of(client, "opening", 2).countDown("doors");
         client.semaphore("tills").setPermits(3);
         client.circuitBreaker("bank")
                 .override(CircuitBreaker.ManualOverride.forcedOpen("maintenance", Duration.ofHours(1)));
 
-        TaskQueue mails = client.taskQueue("mails");
+        TaskQueue mails = TaskQueue.builder("mails").build(client);
         for (String payload : List.of("z", "y", "x", "w")) {
             mails.put(Bytes.utf8(payload));
         }
         // The second task is stored again, and the first one stays with its consumer.
-        TaskLease unused = mails.take(LIMIT);
+        mails.take(LIMIT);
         mails.take(LIMIT).release();
     }
 
@@ -86,17 +90,19 @@ final class Shop {
         latch.start();
         note.accept(latch.await(LIMIT));
         CountDownLatch served = new CountDownLatch(1);
-        client.shardOwner("tenants", 1, shard -> {
+        ShardOwner.builder("tenants", 1)
+                .task(shard -> {
                     note.accept(shard);
                     served.countDown();
                     new CountDownLatch(1).await();
                 })
+                .build(client)
                 .start();
         client.joinGroup("staff", Bytes.EMPTY);
-        client.registerService("cart", new Endpoint("localhost", 1));
+        ServiceRegistration.builder("cart", new Endpoint("localhost", 1)).start(client);
         note.accept(client.semaphore("tills").acquire(LIMIT));
         note.accept(client.readWriteLock("stock").readLock().acquire(LIMIT));
-        client.barrier("shift", 1).enter(LIMIT).leave(LIMIT);
+        DistributedBarrier.of(client, "shift", 1).enter(LIMIT).leave(LIMIT);
         served.await();
         await().atMost(LIMIT).until(() -> dueTimes.size() > runs);
         LockLease lease = client.lock("orders").acquire(LIMIT);
@@ -127,12 +133,13 @@ final class Shop {
 
         assertThat(client.atomicLong("sold").addAndGet(1)).isEqualTo(43);
         assertThat(client.atomicValue("motto", ValueCodec.text(), "").get()).isEqualTo("cheap");
-        assertThat(client.countDownLatch("opening", 2).countedParts()).containsExactly("doors");
+        assertThat(DistributedCountDownLatch.of(client, "opening", 2).countedParts())
+                .containsExactly("doors");
         assertThat(client.semaphore("tills").permits()).isEqualTo(3);
         await().atMost(LIMIT)
                 .until(() -> client.circuitBreaker("bank").view().override().isPresent());
 
-        TaskQueue mails = client.taskQueue("mails");
+        TaskQueue mails = TaskQueue.builder("mails").build(client);
         mails.put(Bytes.utf8("new"));
         List<String> payloads = new ArrayList<>();
         while (payloads.size() < 5) {

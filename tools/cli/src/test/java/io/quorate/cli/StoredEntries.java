@@ -30,7 +30,7 @@ final class StoredEntries {
     private StoredEntries() {}
 
     static List<Entry> of(Quorate client) {
-        Session session = client.session().join();
+        Session session = client.context().session().join();
         return session.list(Key.ROOT, Listing.Content.KEYS, Read.LATEST).join().keys().stream()
                 .flatMap(root -> session.snapshot(root).join().entries().stream())
                 .toList();

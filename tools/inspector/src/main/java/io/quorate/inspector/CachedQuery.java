@@ -61,7 +61,7 @@ final class CachedQuery<T> {
 
     /** Returns the latest answer without waiting, and lets the backend prepare the next one if it is old. */
     Optional<T> known() {
-        CompletableFuture<T> unused = ask();
+        ask();
         return Optional.ofNullable(known);
     }
 

@@ -57,7 +57,7 @@ final class OnDemandWatch<T> {
      * @throws io.quorate.TimeoutExceededException if that takes too long
      */
     void await() throws InterruptedException {
-        SortedMap<String, T> unused = watcher().await(FIRST_ANSWER_TIMEOUT);
+        watcher().await(FIRST_ANSWER_TIMEOUT);
     }
 
     /** Returns for how long the states may have been out of date. */

@@ -81,7 +81,7 @@ final class RequestThreads implements Executor, AutoCloseable {
         if (Thread.currentThread().equals(evicted)) {
             evicted = null;
             // The interrupt was meant for the connection, not for the work that follows.
-            boolean unused = Thread.interrupted();
+            Thread.interrupted();
             makeRoom();
         }
     }
@@ -106,7 +106,7 @@ final class RequestThreads implements Executor, AutoCloseable {
     public void close() {
         pool.shutdownNow();
         try {
-            boolean unused = pool.awaitTermination(5, TimeUnit.SECONDS);
+            pool.awaitTermination(5, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -2,7 +2,6 @@ package io.quorate.inspector;
 
 import io.quorate.Bytes;
 import io.quorate.Quorate;
-import io.quorate.Subscription;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.breaker.CircuitBreakerOptions;
 import io.quorate.config.ConfigUpdate;
@@ -11,7 +10,6 @@ import io.quorate.discovery.ServiceRegistration;
 import io.quorate.job.Schedule;
 import io.quorate.job.ScheduledJob;
 import io.quorate.lease.LockLease;
-import io.quorate.queue.TaskLease;
 import io.quorate.queue.TaskQueue;
 import io.quorate.shard.Shard;
 import io.quorate.shard.ShardOwner;
@@ -82,7 +80,7 @@ final class BusyShop implements AutoCloseable {
             invoices.put(Bytes.utf8("invoice " + i));
         }
         invoices.take(WAIT_LIMIT).close();
-        TaskLease unused = invoices.take(WAIT_LIMIT);
+        invoices.take(WAIT_LIMIT);
     }
 
     private static void startJobs(Quorate instance) {
@@ -94,13 +92,13 @@ final class BusyShop implements AutoCloseable {
                 .asyncTask(run -> CompletableFuture.failedFuture(new IOException("the supplier does not answer")))
                 .build(instance);
         prices.start();
-        CompletableFuture<Void> unused = prices.runNowAsync();
+        prices.runNowAsync();
     }
 
     /** Serves a shard until the instance shall stop. */
     static CompletableFuture<Void> serve(Shard shard) {
         CompletableFuture<Void> stopped = new CompletableFuture<>();
-        Subscription unused = shard.onStop(() -> stopped.complete(null));
+        shard.onStop(() -> stopped.complete(null));
         return stopped;
     }
 

@@ -22,7 +22,7 @@ final class InspectorDemo {
                     quorate,
                     InspectorOptions.builder().actions(true).configValues(true).build())) {
                 System.out.println(inspector.operatorUri());
-                int unused = System.in.read();
+                System.in.read();
             }
         }
     }

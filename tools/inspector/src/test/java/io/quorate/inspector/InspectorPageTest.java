@@ -13,7 +13,7 @@ import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.lease.LockLease;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
-import io.quorate.support.Gate;
+import io.quorate.support.Full;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,7 +47,7 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * <p>Skipped where Chromium and its driver are not on the path.
  */
-@Gate
+@Full
 final class InspectorPageTest {
 
     private static final Duration WAIT_LIMIT = Duration.ofMinutes(1);
@@ -426,7 +426,7 @@ final class InspectorPageTest {
             shop.failDeliveries();
             var exports = pod.semaphore("exports/3f2b8c1e9a7d4e6fb5c0a1d2e3f4a5b6c7d8e9f0");
             exports.setPermits(2);
-            var unused = exports.acquire();
+            exports.acquire();
             resize(1280, 720, "light");
             browser.get(inspector.operatorUri().toString());
             for (WebElement link : browser.findElements(By.cssSelector(".sections a"))) {

@@ -516,7 +516,7 @@ final class InspectorTest {
         });
         try (Quorate client = Quorate.open(backend)) {
             Inspector closing = Inspector.start(client);
-            var unused = http.sendAsync(
+            http.sendAsync(
                     HttpRequest.newBuilder(closing.uri().resolve("api/rows?section=MEMBERS"))
                             .build(),
                     HttpResponse.BodyHandlers.ofString());

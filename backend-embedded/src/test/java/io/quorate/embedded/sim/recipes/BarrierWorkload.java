@@ -6,6 +6,7 @@ import io.quorate.OutcomeUnknownException;
 import io.quorate.SessionId;
 import io.quorate.TimeoutExceededException;
 import io.quorate.barrier.Arrival;
+import io.quorate.barrier.DistributedBarrier;
 import io.quorate.barrier.RoundBrokenException;
 import io.quorate.embedded.sim.SimulatedEngine;
 import io.quorate.lease.TicketNote;
@@ -99,7 +100,7 @@ final class BarrierWorkload implements Workload {
             // Releases that disagree on the number cannot enter together, so they agree after the faults.
             int parties = engine.areFaultsOver() ? PARTIES : PARTIES + client.release() % 2;
             CompletableFuture<Arrival> entering =
-                    client.quorate().barrier(NAME, parties).enterAsync(atMost);
+                    DistributedBarrier.of(client.quorate(), NAME, parties).enterAsync(atMost);
             if (!engine.areFaultsOver() && client.random().chance(0.1)) {
                 client.later(300, () -> entering.cancel(false));
             }

@@ -81,7 +81,7 @@ final class ConfigWorkload implements Workload {
                     .clock(() -> Instant.ofEpochMilli(engine.now() / 1_000))
                     .start(client.quorate());
             this.publisher = client.quorate().configPublisher(NAME);
-            var unused = watcher.onChange(change -> seen(change.after()));
+            watcher.onChange(change -> seen(change.after()));
         }
 
         private void seen(ConfigSnapshot<Content> snapshot) {
@@ -121,7 +121,7 @@ final class ConfigWorkload implements Workload {
             if (client.random().chance(0.3)) {
                 update = update.on(Math.max(0, lastSeen));
             }
-            CompletableFuture<?> unused = publisher.publishAsync(update).whenComplete((publication, failure) -> {
+            publisher.publishAsync(update).whenComplete((publication, failure) -> {
                 if (publication != null) {
                     client.trace(() -> "has published " + number + " as revision " + publication.revision());
                     String committed = contentAt(publication.revision()).get(KEYS.get(0));
@@ -134,22 +134,19 @@ final class ConfigWorkload implements Workload {
         }
 
         private void takeBack(long revision) {
-            CompletableFuture<?> unused = publisher
-                    .rollbackToAsync(revision, client.name())
-                    .whenComplete((publication, failure) -> {
-                        if (publication != null) {
-                            client.trace(
-                                    () -> "has published revision " + revision + " again as " + publication.revision());
-                            if (!contentAt(revision).equals(contentAt(publication.revision()))) {
-                                engine.violated(
-                                        "TakenBackIsAsItWas",
-                                        "revision " + publication.revision() + " is "
-                                                + contentAt(publication.revision()) + ", and revision " + revision
-                                                + " was " + contentAt(revision));
-                            }
-                        }
-                        isPublished(publication);
-                    });
+            publisher.rollbackToAsync(revision, client.name()).whenComplete((publication, failure) -> {
+                if (publication != null) {
+                    client.trace(() -> "has published revision " + revision + " again as " + publication.revision());
+                    if (!contentAt(revision).equals(contentAt(publication.revision()))) {
+                        engine.violated(
+                                "TakenBackIsAsItWas",
+                                "revision " + publication.revision() + " is "
+                                        + contentAt(publication.revision()) + ", and revision " + revision
+                                        + " was " + contentAt(revision));
+                    }
+                }
+                isPublished(publication);
+            });
         }
 
         private void isPublished(ConfigPublisher.@Nullable Publication publication) {

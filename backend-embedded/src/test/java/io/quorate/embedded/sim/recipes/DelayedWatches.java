@@ -52,7 +52,7 @@ final class DelayedWatches implements AlteredBackend.Interceptor {
         Object result = call.get();
         if (result instanceof CompletableFuture<?> operation && !operation.isDone()) {
             operationsInFlight++;
-            var unused = operation.whenComplete((value, failure) -> operationsInFlight--);
+            operation.whenComplete((value, failure) -> operationsInFlight--);
             deliverSoon();
         }
         return result;

@@ -63,7 +63,7 @@ final class GroupWorkload implements Workload {
         Instance(RecipeClient client) {
             this.client = client;
             this.watcher = client.quorate().watchGroup(NAME);
-            var unused = watcher.onChange(change -> {
+            watcher.onChange(change -> {
                 seen(change.after());
                 change.after().leftSince(change.before()).forEach(member -> listed.remove(member.joined()));
                 change.after().joinedSince(change.before()).forEach(member -> listed.add(member.joined()));

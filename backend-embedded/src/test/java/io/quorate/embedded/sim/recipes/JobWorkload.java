@@ -213,8 +213,7 @@ final class JobWorkload implements Workload {
             client.later(
                     client.random().chance(0.1) ? 600 : 20,
                     () -> end(run, end, client.random().chance(0.8)));
-            var unused =
-                    run.onStop(() -> client.later(client.random().chance(0.3) ? 600 : 20, () -> end(run, end, false)));
+            run.onStop(() -> client.later(client.random().chance(0.3) ? 600 : 20, () -> end(run, end, false)));
             return end;
         }
 
@@ -291,7 +290,8 @@ final class JobWorkload implements Workload {
             truth.removeSome(operator);
         } else if (engine.committed(ENTRY) != null) {
             operator.trace(() -> "as operator removes " + ENTRY);
-            var unused = operator.quorate()
+            operator.quorate()
+                    .context()
                     .session()
                     .thenCompose(session ->
                             session.commit(Commit.builder().delete(ENTRY).build()));

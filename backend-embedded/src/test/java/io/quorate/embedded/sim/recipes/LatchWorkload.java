@@ -38,7 +38,7 @@ final class LatchWorkload implements Workload {
         Instance(RecipeClient client) {
             this.client = client;
             this.parts = PARTS.size() - client.release() % 2;
-            this.latch = client.quorate().countDownLatch(NAME, parts);
+            this.latch = DistributedCountDownLatch.of(client.quorate(), NAME, parts);
         }
 
         void act() {

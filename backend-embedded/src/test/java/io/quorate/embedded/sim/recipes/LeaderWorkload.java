@@ -3,7 +3,6 @@ package io.quorate.embedded.sim.recipes;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.Key;
-import io.quorate.Subscription;
 import io.quorate.embedded.sim.SimulatedEngine;
 import io.quorate.leader.Candidate;
 import io.quorate.leader.LeaderElection;
@@ -107,7 +106,7 @@ final class LeaderWorkload implements Workload {
                     ? ofLatch.closeAsync()
                     : ofElection != null ? ofElection.closeAsync() : CompletableFuture.completedFuture(null);
             // Its task may still work. The next candidate gets another one.
-            var unused = closed.whenComplete((done, failure) -> stand());
+            closed.whenComplete((done, failure) -> stand());
         }
 
         /** Returns the leadership that the candidate reports. */
@@ -142,15 +141,14 @@ final class LeaderWorkload implements Workload {
             working = leadership;
             CompletableFuture<@Nullable Void> end = new CompletableFuture<>();
             // A step takes 25 ms on average, so the steps take more than twice the close timeout, plus 250 ms.
-            var unusedCheck = leadership.onStop(() -> expectEnd(leadership, timeoutMillis / 10 + 10));
+            leadership.onStop(() -> expectEnd(leadership, timeoutMillis / 10 + 10));
             if (client.random().chance(0.2)) {
                 client.later(50, leadership::stepDown);
                 client.later(1_500, () -> end(leadership, end));
                 return end;
             }
             client.later(900, () -> end(leadership, end));
-            Subscription unused = leadership.onStop(
-                    () -> client.later(client.random().chance(0.3) ? 1_500 : 30, () -> end(leadership, end)));
+            leadership.onStop(() -> client.later(client.random().chance(0.3) ? 1_500 : 30, () -> end(leadership, end)));
             return end;
         }
 

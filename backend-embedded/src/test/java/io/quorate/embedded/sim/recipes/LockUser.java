@@ -100,7 +100,7 @@ final class LockUser {
             giveUpWithin(150);
         }
         client.later(400, () -> hurryOthers(result));
-        CompletableFuture<?> unused = result.whenComplete((granted, failure) -> {
+        result.whenComplete((granted, failure) -> {
             asked = null;
             if (granted == null && failure == null) {
                 engine.violated("AcquiringGrants", "an acquisition of " + claim.names() + " ends with nothing");
@@ -113,7 +113,7 @@ final class LockUser {
         long emptySince = workload.emptyNow(claim);
         CompletableFuture<? extends Optional<? extends LockLease>> tried =
                 claim.how().tryAcquireAsync();
-        CompletableFuture<?> unused = tried.whenComplete((granted, failure) -> {
+        tried.whenComplete((granted, failure) -> {
             if (granted != null && granted.isEmpty() && workload.wasEmptySince(claim, emptySince)) {
                 engine.violated(
                         "TryingSucceeds", client.name() + " tried " + claim.names() + " in vain, and nobody was there");
@@ -162,7 +162,7 @@ final class LockUser {
     /** Asks the holders to release the lock while it waits. */
     private void hurryOthers(CompletableFuture<? extends LockLease> result) {
         if (!result.isDone() && !client.isClosing()) {
-            CompletableFuture<?> unused = claim.revocation().get();
+            var unused = claim.revocation().get();
             client.later(400, () -> hurryOthers(result));
         }
     }
@@ -180,7 +180,7 @@ final class LockUser {
         workload.noteOwner(this, granted);
         boolean untilAsked = client.random().chance(0.1);
         if (untilAsked || client.random().chance(0.3)) {
-            var unused = granted.onRevokeRequested(request -> {
+            granted.onRevokeRequested(request -> {
                 client.trace(() -> "is asked to let go of " + shown(granted));
                 client.later(20, () -> letGo(granted));
                 if (client.userCode() == RecipeClient.UserCode.FAILS) {
@@ -196,7 +196,7 @@ final class LockUser {
         shares = asReader;
         seen = asReader;
         turns++;
-        var unused = granted.onLost(cause -> {
+        granted.onLost(cause -> {
             client.trace(() -> "lost " + shown(granted) + ": " + cause);
             over(granted);
         });
@@ -227,7 +227,7 @@ final class LockUser {
         }
         client.trace(() -> "goes on as a reader instead of " + shown(writing));
         lease = null;
-        CompletableFuture<?> unused = writing.downgradeAsync().whenComplete((reading, failure) -> {
+        writing.downgradeAsync().whenComplete((reading, failure) -> {
             if (reading == null) {
                 mayFail(failure);
                 askSoon(60);
@@ -243,7 +243,7 @@ final class LockUser {
     void writeUnderGuard(LockLease granted) {
         Key data = Key.of("/data").child(claim.names().get(0));
         Bytes token = Bytes.utf8(Long.toString(granted.token()));
-        CompletableFuture<?> unused = client.quorate().session().thenCompose(session -> {
+        client.quorate().context().session().thenCompose(session -> {
             Commit.Builder commit = Commit.builder().guard(granted.guard());
             boolean exists = engine.committed(data) != null;
             return session.commit((exists ? commit.update(data, token) : commit.create(data, token)).build())
@@ -264,7 +264,7 @@ final class LockUser {
         long session =
                 entry == null || entry.owner() == null ? 0 : entry.owner().value();
         client.trace(() -> "lets go of " + shown(granted));
-        CompletableFuture<?> unused = granted.closeAsync().thenRun(() -> {
+        granted.closeAsync().thenRun(() -> {
             // A client that closes during the faults may not reach the backend. Its ticket then ends with its session.
             boolean mayBeLeft = client.isClosing() && !engine.areFaultsOver();
             if (!mayBeLeft && session != 0 && engine.isOpen(session) && engine.committed(ticket) != null) {

@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * Users that repeatedly acquire a lock. An operator may remove tickets and change the number of permits.
@@ -148,7 +147,7 @@ final class LockWorkload implements Workload {
         boolean last = engine.areFaultsOver();
         int permits = last ? LockKind.INITIAL_PERMITS : 2 + client.random().below(3);
         client.trace(() -> "sets the permits to " + permits);
-        CompletableFuture<?> unused = LockKind.semaphore(client, SuspensionPolicy.UNTIL_DEADLINE)
+        LockKind.semaphore(client, SuspensionPolicy.UNTIL_DEADLINE)
                 .setPermitsAsync(permits)
                 .whenComplete((done, failure) -> {
                     permitsAreFinal |= last && failure == null;

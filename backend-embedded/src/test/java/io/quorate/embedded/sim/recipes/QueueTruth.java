@@ -154,7 +154,8 @@ final class QueueTruth {
         Set<Key> keys = Set.copyOf(doomed);
         removals.add(keys);
         operator.trace(() -> "as operator removes " + doomed);
-        var unused = operator.quorate()
+        operator.quorate()
+                .context()
                 .session()
                 .thenCompose(session -> session.commit(removal.build()))
                 .whenComplete((done, failure) -> {

@@ -145,7 +145,7 @@ public enum RecipeBug {
     /** The end of a term is not reported. */
     END_IS_NOT_TOLD(Source.OWNERSHIP, "onEnd.accept(cause);", ""),
     /** The leadership continues after the end of its task. */
-    TASK_THAT_ENDED_KEEPS_LEADING(Source.ELECTION, "var unused = run.term.release();", ""),
+    TASK_THAT_ENDED_KEEPS_LEADING(Source.ELECTION, "run.term.release();", ""),
     /** The next term begins while the last task still works. */
     NEXT_TERM_DOES_NOT_WAIT_FOR_THE_TASK(
             Source.ELECTION, "if (!run.isTermOver || !run.isTaskOver) {", "if (!run.isTermOver || current != run) {"),

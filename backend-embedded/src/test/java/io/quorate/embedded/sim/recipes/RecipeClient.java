@@ -199,7 +199,7 @@ final class RecipeClient implements ClientProcess.Resident {
 
     void close() {
         closing = true;
-        CompletableFuture<?> unused = quorate.closeAsync().thenRun(() -> closed = true);
+        quorate.closeAsync().thenRun(() -> closed = true);
         process.planRun();
     }
 
@@ -249,7 +249,7 @@ final class RecipeClient implements ClientProcess.Resident {
      * clock.
      */
     void later(int maxMillis, Runnable action) {
-        var unused = eventLoop.schedule(action, Duration.ofNanos(random().between(100_000, maxMillis * 1_000_000L)));
+        eventLoop.schedule(action, Duration.ofNanos(random().between(100_000, maxMillis * 1_000_000L)));
         process.planRun();
     }
 

@@ -83,7 +83,7 @@ final class ServiceWorkload implements Workload {
                     .ejectionTime(Duration.ofMillis(300))
                     .start(client.quorate());
             this.port = firstPorts.computeIfAbsent(client.instanceName(), name -> 1 + 1_000 * firstPorts.size());
-            var unused = balancer.onChange(change -> seen(change.after()));
+            balancer.onChange(change -> seen(change.after()));
         }
 
         private void seen(ServiceSnapshot snapshot) {
@@ -108,7 +108,7 @@ final class ServiceWorkload implements Workload {
             } else {
                 ServiceRegistration closing = open.remove(client.random().below(open.size()));
                 client.trace(() -> "closes the " + closing);
-                var unused = closing.closeAsync();
+                closing.closeAsync();
             }
             client.later(600, this::act);
         }
@@ -139,7 +139,7 @@ final class ServiceWorkload implements Workload {
 
         void closeAll() {
             for (ServiceRegistration registration : open) {
-                var unused = registration.closeAsync().thenRun(() -> {
+                registration.closeAsync().thenRun(() -> {
                     if (--leaving == 0) {
                         participants.forEach(each -> each.client.later(50, () -> each.client.skipStates(false)));
                     }

@@ -150,7 +150,7 @@ final class ShardWorkload implements Workload {
                 throw new IllegalStateException("a task fails at once");
             }
             part.services.add(this);
-            var unused = shard.onStop(() -> client.later(client.random().chance(0.1) ? 1_500 : 20, this::end));
+            shard.onStop(() -> client.later(client.random().chance(0.1) ? 1_500 : 20, this::end));
             if (client.random().chance(0.1)) {
                 client.later(500, this::end);
             }
@@ -195,7 +195,8 @@ final class ShardWorkload implements Workload {
             boolean exists = engine.committed(data) != null;
             Commit.Builder commit = Commit.builder().guard(shard.guard());
             Commit write = (exists ? commit.update(data, token) : commit.create(data, token)).build();
-            CompletableFuture<?> unused = client.quorate()
+            client.quorate()
+                    .context()
                     .session()
                     .thenCompose(session -> session.commit(write))
                     .thenAccept(result -> part.guardedWrites.put(result.revision(), shard.token()));
@@ -250,7 +251,7 @@ final class ShardWorkload implements Workload {
             }
             client.trace(() -> "leaves");
             owner = null;
-            CompletableFuture<?> unused = old.closeAsync().thenRun(this::start);
+            old.closeAsync().thenRun(this::start);
         }
     }
 
@@ -277,7 +278,8 @@ final class ShardWorkload implements Workload {
         if (!plans.isEmpty()) {
             Bytes old = plans.get(client.random().below(plans.size())).value();
             client.trace(() -> "restores an old plan");
-            CompletableFuture<?> unused = client.quorate()
+            client.quorate()
+                    .context()
                     .session()
                     .thenCompose(session ->
                             session.commit(Commit.builder().update(PLAN, old).build()));
@@ -287,7 +289,8 @@ final class ShardWorkload implements Workload {
     private void operate(RecipeClient operator) {
         if (operator.random().chance(0.3)) {
             operator.trace(() -> "as operator removes the plan");
-            CompletableFuture<?> unused = operator.quorate()
+            operator.quorate()
+                    .context()
                     .session()
                     .thenCompose(session ->
                             session.commit(Commit.builder().delete(PLAN).build()));

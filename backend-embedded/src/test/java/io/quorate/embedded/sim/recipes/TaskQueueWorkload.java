@@ -202,7 +202,7 @@ final class TaskQueueWorkload implements Workload {
             int number = ++puts;
             client.trace(() -> "puts task " + number);
             String payload = number + (client.random().chance(0.3) ? PADDING : "");
-            CompletableFuture<?> unused = queue.putAsync(Bytes.utf8(payload)).whenComplete((done, failure) -> {
+            queue.putAsync(Bytes.utf8(payload)).whenComplete((done, failure) -> {
                 client.trace(() -> "has put task " + number + ": " + failure);
                 if (failure == null) {
                     confirmed.add(number);
@@ -214,10 +214,10 @@ final class TaskQueueWorkload implements Workload {
 
         /** Returns the tasks that were set aside to the queue. */
         void putBack() {
-            CompletableFuture<?> unused = queue.viewAsync()
+            queue.viewAsync()
                     .thenAccept(view -> view.setAside().forEach(task -> {
                         client.trace(() -> "puts back " + task);
-                        CompletableFuture<?> unusedToo = queue.putBackAsync(task);
+                        queue.putBackAsync(task);
                     }));
         }
     }

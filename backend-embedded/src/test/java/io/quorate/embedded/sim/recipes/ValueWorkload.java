@@ -88,7 +88,7 @@ final class ValueWorkload implements Workload {
 
         /** Repeats a call until the backend serves it. */
         private void finish() {
-            var unused = number.getVersionedAsync()
+            number.getVersionedAsync()
                     .thenCompose(read -> generator.nextAsync())
                     .whenComplete((id, failure) -> {
                         servedAfterFaults = failure == null;
@@ -173,7 +173,7 @@ final class ValueWorkload implements Workload {
             // A new client knows no floor but its own, so it should often be the first to find the entry deleted.
             client.soon(() -> delete(client).whenComplete((done, failure) -> client.soon(instance::act)));
             client.repeat(1_000, () -> !faultsOver && !client.isClosing(), () -> {
-                var unused = delete(client);
+                delete(client);
             });
         }
     }
@@ -189,7 +189,7 @@ final class ValueWorkload implements Workload {
             return CompletableFuture.completedFuture(null);
         }
         operator.trace(() -> "as operator removes " + doomed);
-        return operator.quorate().session().thenCompose(session -> session.commit(removal.build()));
+        return operator.quorate().context().session().thenCompose(session -> session.commit(removal.build()));
     }
 
     @Override

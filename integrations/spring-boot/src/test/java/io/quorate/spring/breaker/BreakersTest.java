@@ -162,5 +162,4 @@ final class BreakersTest {
                     assertThat(breaker.options().permittedProbes()).isEqualTo(3);
                 });
     }
-
 }

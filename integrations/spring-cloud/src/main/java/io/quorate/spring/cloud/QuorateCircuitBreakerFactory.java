@@ -2,6 +2,7 @@ package io.quorate.spring.cloud;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.Incubating;
 import io.quorate.breaker.CircuitBreakerOptions;
 import io.quorate.spring.breaker.CircuitBreakers;
 import java.util.function.Consumer;
@@ -19,6 +20,7 @@ import org.springframework.cloud.client.circuitbreaker.ConfigBuilder;
  * the call, or a {@link io.quorate.breaker.CircuitBreakerOpenException} if the call was rejected. An {@link Error}
  * reaches the caller instead. Safe for use by many threads.
  */
+@Incubating
 public final class QuorateCircuitBreakerFactory
         extends CircuitBreakerFactory<CircuitBreakerOptions, QuorateCircuitBreakerFactory.Builder> {
 

@@ -1,5 +1,6 @@
 package io.quorate.spring.cloud;
 
+import io.quorate.Incubating;
 import io.quorate.spring.breaker.CircuitBreakers;
 import io.quorate.spring.breaker.QuorateBreakerAutoConfiguration;
 import org.springframework.beans.factory.ObjectProvider;
@@ -25,6 +26,7 @@ import org.springframework.context.annotation.Lazy;
 @ConditionalOnProperty(
         name = {"quorate.enabled", "spring.cloud.circuitbreaker.quorate.enabled"},
         matchIfMissing = true)
+@Incubating
 public final class QuorateCircuitBreakerFactoryAutoConfiguration {
 
     QuorateCircuitBreakerFactoryAutoConfiguration() {}

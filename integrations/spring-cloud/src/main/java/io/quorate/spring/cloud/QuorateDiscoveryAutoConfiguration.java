@@ -1,5 +1,6 @@
 package io.quorate.spring.cloud;
 
+import io.quorate.Incubating;
 import io.quorate.Quorate;
 import io.quorate.spring.QuorateAutoConfiguration;
 import org.springframework.beans.factory.ObjectProvider;
@@ -36,6 +37,7 @@ import reactor.core.publisher.Flux;
         name = {"quorate.enabled", "quorate.discovery.enabled", "spring.cloud.discovery.enabled"},
         matchIfMissing = true)
 @EnableConfigurationProperties(DiscoveryProperties.class)
+@Incubating
 public final class QuorateDiscoveryAutoConfiguration {
 
     QuorateDiscoveryAutoConfiguration() {}

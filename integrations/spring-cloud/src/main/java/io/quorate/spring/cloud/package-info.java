@@ -1,5 +1,7 @@
 /** Spring Cloud's circuit breaker factory, discovery clients and service registry on Quorate. */
+@Incubating
 @NullMarked
 package io.quorate.spring.cloud;
 
+import io.quorate.Incubating;
 import org.jspecify.annotations.NullMarked;

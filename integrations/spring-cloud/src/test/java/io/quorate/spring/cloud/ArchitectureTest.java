@@ -8,6 +8,18 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
 
     @Override
     protected Set<String> allowedPackages() {
-        return Set.of("io.quorate", "io.quorate.breaker", "io.quorate.discovery", "io.quorate.internal", "io.quorate.recipe", "io.quorate.spring", "io.quorate.spring.breaker", "io.quorate.spring.cloud", "org.jspecify.annotations", "org.slf4j", "org.springframework..", "reactor.core..");
+        return Set.of(
+                "io.quorate",
+                "io.quorate.breaker",
+                "io.quorate.discovery",
+                "io.quorate.internal",
+                "io.quorate.recipe",
+                "io.quorate.spring",
+                "io.quorate.spring.breaker",
+                "io.quorate.spring.cloud",
+                "org.jspecify.annotations",
+                "org.slf4j",
+                "org.springframework..",
+                "reactor.core..");
     }
 }

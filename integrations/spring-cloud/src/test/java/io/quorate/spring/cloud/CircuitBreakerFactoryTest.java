@@ -28,8 +28,10 @@ import org.springframework.context.annotation.Bean;
 final class CircuitBreakerFactoryTest {
 
     private final ApplicationContextRunner application = new ApplicationContextRunner()
-            .withConfiguration(
-                    AutoConfigurations.of(QuorateAutoConfiguration.class, QuorateBreakerAutoConfiguration.class, QuorateCircuitBreakerFactoryAutoConfiguration.class))
+            .withConfiguration(AutoConfigurations.of(
+                    QuorateAutoConfiguration.class,
+                    QuorateBreakerAutoConfiguration.class,
+                    QuorateCircuitBreakerFactoryAutoConfiguration.class))
             .withPropertyValues("quorate.uri=embedded:");
 
     private ApplicationContextRunner with(String... properties) {

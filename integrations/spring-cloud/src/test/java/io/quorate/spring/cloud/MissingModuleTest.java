@@ -63,13 +63,17 @@ final class MissingModuleTest {
     @Test
     void breakerPropertiesWithoutAFactoryWarn(CapturedOutput log) {
         withoutModule.run(context -> assertThat(context).hasNotFailed());
-        withoutSpringCloud.withPropertyValues(BREAKER).run(context -> assertThat(context).hasNotFailed());
+        withoutSpringCloud
+                .withPropertyValues(BREAKER)
+                .run(context -> assertThat(context).hasNotFailed());
         withoutModule
                 .withPropertyValues(BREAKER, "spring.cloud.circuitbreaker.quorate.enabled=false")
                 .run(context -> assertThat(context).hasNotFailed());
         assertThat(log).doesNotContain(WARNING);
 
-        withoutModule.withPropertyValues(BREAKER).run(context -> assertThat(context).hasNotFailed());
+        withoutModule
+                .withPropertyValues(BREAKER)
+                .run(context -> assertThat(context).hasNotFailed());
         assertThat(log).contains(WARNING);
     }
 }

@@ -17,8 +17,8 @@ final class PropertiesTest {
 
     private static final Path METADATA = Path.of("target/classes/META-INF/spring-configuration-metadata.json");
     private static final Path GUIDE = Path.of("../../docs/guide/spring-cloud.md");
-    private static final Pattern ROW = Pattern.compile(
-            "(?m)^\\| `((?:quorate\\.discovery|spring\\.cloud)\\.[a-z.-]+)` \\| (?:`([^`]+)`|–) \\|");
+    private static final Pattern ROW =
+            Pattern.compile("(?m)^\\| `((?:quorate\\.discovery|spring\\.cloud)\\.[a-z.-]+)` \\| (?:`([^`]+)`|–) \\|");
 
     @Test
     void guideListsEveryPropertyWithItsDefault() throws IOException {

@@ -12,7 +12,7 @@ public final class ImportInParts {
         String uri = args.length == 0 ? "embedded:" : args[0];
         List<String> parts = List.of("customers", "orders", "payments");
         try (Quorate quorate = Quorate.open(uri)) {
-            DistributedCountDownLatch imported = quorate.countDownLatch("import/today", parts.size());
+            DistributedCountDownLatch imported = DistributedCountDownLatch.of(quorate, "import/today", parts.size());
             for (String part : parts) {
                 if (!imported.countedParts().contains(part)) {
                     System.out.println("Imports " + part);

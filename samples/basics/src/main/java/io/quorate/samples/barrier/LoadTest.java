@@ -53,7 +53,7 @@ public final class LoadTest {
         Quorate.Builder builder = Quorate.builder().ownerName(name);
         try (Quorate quorate = builder.open(backend)) {
             timeline.tell(name, "is ready");
-            DistributedBarrier barrier = quorate.barrier("load-test", 3);
+            DistributedBarrier barrier = DistributedBarrier.of(quorate, "load-test", 3);
             barrier.run(Duration.ofSeconds(30), () -> measure(name));
             timeline.tell(name, "reports");
         }

@@ -5,11 +5,13 @@ import io.quorate.Key;
 import io.quorate.OutcomeUnknownException;
 import io.quorate.Subscription;
 import io.quorate.Watcher;
+import io.quorate.recipe.CachingWatcher;
 import io.quorate.recipe.Fields;
 import io.quorate.recipe.Listeners;
 import io.quorate.recipe.Projection;
 import io.quorate.recipe.Recipe;
 import io.quorate.recipe.RecipeHost;
+import io.quorate.recipe.RecipeKeys;
 import io.quorate.recipe.RecipeState;
 import io.quorate.recipe.Timer;
 import io.quorate.recipe.Update;
@@ -45,7 +47,7 @@ public final class BufferedCounter extends Recipe {
 
     private BufferedCounter(RecipeHost host, String name, Duration interval) {
         super(host, "buffered counter", name);
-        this.key = context().key(ROOT, name);
+        this.key = RecipeKeys.ofQueue(context(), ROOT, name);
         this.interval = interval;
     }
 
@@ -73,7 +75,7 @@ public final class BufferedCounter extends Recipe {
 
     @Override
     protected void onStart() {
-        watcher = context().watch("buffered counter", name(), key, Projection.entries());
+        watcher = CachingWatcher.start(context(), "buffered counter", name(), key, Projection.entries());
         watcher.onChange(change ->
                 totals.setState(total(Optional.ofNullable(change.after().get(key)))));
         timer.set(interval, this::flush);
@@ -101,7 +103,7 @@ public final class BufferedCounter extends Recipe {
         if (count == 0) {
             return CompletableFuture.completedFuture(null);
         }
-        return context().update(key, found -> {
+        return Update.run(context(), key, found -> {
             long total = total(found) + count;
             return Update.put(new Fields().put("total", total).format(HEADING), total);
         });

@@ -66,11 +66,11 @@ public final class PriorityLock {
 
         private void enqueue(String label) {
             var grant = queue.withLabel(label).attempt(WaitQueue.Observer.NONE).lease();
-            var unusedDecision = grant.thenCompose(lease -> context.call(queue::list))
+            grant.thenCompose(lease -> context.call(queue::list))
                     .thenAcceptAsync(view -> keepOrPassOn(grant.join(), label, view), completion)
                     .exceptionallyAsync(this::fail, completion);
             // Removes the ticket unless the caller has received its lease, for example after a timeout.
-            var unusedCleanUp = result.whenComplete((received, failure) -> {
+            result.whenComplete((received, failure) -> {
                 grant.cancel(false);
                 if (!grant.isCompletedExceptionally() && !grant.join().equals(received)) {
                     grant.join().close();

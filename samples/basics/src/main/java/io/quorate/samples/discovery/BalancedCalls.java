@@ -50,7 +50,7 @@ public final class BalancedCalls {
                 Instance ben = new Instance(servers, "ben");
                 Instance cleo = new Instance(servers, "cleo");
                 Quorate caller = Quorate.open(backend);
-                ServiceBalancer payments = caller.watchService("payments")) {
+                ServiceBalancer payments = ServiceBalancer.builder("payments").start(caller)) {
             payments.await(service -> service.instances().size() == 3, Duration.ofSeconds(10));
             callAll(payments);
             ben.shutDown();

@@ -12,7 +12,7 @@ public final class FirstService {
     public static void main(String[] args) throws InterruptedException {
         String uri = args.length == 0 ? "embedded:" : args[0];
         try (Quorate quorate = Quorate.open(uri);
-                ServiceBalancer payments = quorate.watchService("payments")) {
+                ServiceBalancer payments = ServiceBalancer.builder("payments").start(quorate)) {
             ServiceRegistration registration = ServiceRegistration.builder("payments", new Endpoint("10.0.0.7", 8080))
                     .drainTime(Duration.ofMillis(100))
                     .start(quorate);

@@ -14,7 +14,7 @@ public final class FirstTaskQueue {
     public static void main(String[] args) throws InterruptedException {
         String uri = args.length == 0 ? "embedded:" : args[0];
         try (Quorate quorate = Quorate.open(uri)) {
-            TaskQueue orders = quorate.taskQueue("orders");
+            TaskQueue orders = TaskQueue.builder("orders").build(quorate);
             orders.put(Bytes.utf8("order 42"));
 
             try (TaskLease task = orders.take(Duration.ofSeconds(10))) {

@@ -42,7 +42,7 @@ public final class LabelPrinters {
             TaskQueue orders = TaskQueue.builder("labels").maxDeliveries(2).build(shop);
             orders.put(Bytes.utf8("order 1"));
             try (Quorate ana = open(backend, "ana")) {
-                TaskLease task = ana.taskQueue("labels").take(LIMIT);
+                TaskLease task = TaskQueue.builder("labels").build(ana).take(LIMIT);
                 timeline.tell(
                         "ana",
                         "begins %s, and stops before it is done",
@@ -50,7 +50,7 @@ public final class LabelPrinters {
             }
             orders.put(Bytes.utf8("an order without an address"));
             orders.put(Bytes.utf8("order 2"));
-            work(ben.taskQueue("labels"));
+            work(TaskQueue.builder("labels").build(ben));
             for (TaskQueue.Task bad : orders.view().setAside()) {
                 timeline.tell(
                         "shop",

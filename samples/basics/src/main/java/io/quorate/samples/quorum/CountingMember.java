@@ -56,7 +56,7 @@ final class CountingMember {
         // A killed process keeps its lock until its session times out.
         Quorate.Builder builder = Quorate.builder().ownerName(name).sessionTimeout(Duration.ofSeconds(4));
         try (Quorate quorate = builder.open(member.backend())) {
-            DistributedCountDownLatch ready = quorate.countDownLatch("ready", ThreeProcesses.MEMBERS);
+            DistributedCountDownLatch ready = DistributedCountDownLatch.of(quorate, "ready", ThreeProcesses.MEMBERS);
             ready.countDown(name);
             ready.await(START_TIMEOUT);
             int count = 0;

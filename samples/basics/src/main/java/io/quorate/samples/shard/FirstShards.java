@@ -18,7 +18,7 @@ public final class FirstShards {
                         .address("10.0.0.7:8080")
                         .task(FirstShards::serve)
                         .build(quorate);
-                Watcher<ShardMap> carts = quorate.watchShards("carts")) {
+                Watcher<ShardMap> carts = ShardOwner.watch(quorate, "carts")) {
             owner.start();
             ShardMap map = carts.await(now -> now.ownerOf("ana").isPresent(), Duration.ofSeconds(10));
             String address = map.ownerOf("ana").orElseThrow().address().orElseThrow();

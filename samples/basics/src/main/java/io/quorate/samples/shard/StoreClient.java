@@ -5,6 +5,7 @@ import io.quorate.TimeoutExceededException;
 import io.quorate.Watcher;
 import io.quorate.lease.Contender;
 import io.quorate.shard.ShardMap;
+import io.quorate.shard.ShardOwner;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -27,7 +28,7 @@ final class StoreClient implements AutoCloseable {
     private final HttpClient http = HttpClient.newHttpClient();
 
     StoreClient(Quorate quorate) {
-        this.carts = quorate.watchShards(StoreInstance.CARTS);
+        this.carts = ShardOwner.watch(quorate, StoreInstance.CARTS);
     }
 
     void put(String customer, String cart) throws InterruptedException {

@@ -48,7 +48,7 @@ public final class JavaProcess {
      * would prevent.
      */
     public static void kill(Process process) {
-        boolean unused = process.toHandle().destroyForcibly();
+        process.toHandle().destroyForcibly();
     }
 
     private static String classPath() throws IOException {

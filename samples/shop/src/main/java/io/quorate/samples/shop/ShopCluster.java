@@ -55,7 +55,7 @@ public final class ShopCluster implements AutoCloseable {
                 System.out.println("  curl -X POST " + instance.uri("/orders/42/payment"));
             }
             System.out.println("Press Enter to close it.");
-            int unused = System.in.read();
+            System.in.read();
         }
     }
 

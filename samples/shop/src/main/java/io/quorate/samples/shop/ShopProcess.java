@@ -84,7 +84,7 @@ final class ShopProcess implements Closeable {
     /** Asks the process to end, as {@code kill} and most platforms do: with SIGTERM. */
     void terminate() {
         // Unlike process.destroy(), this leaves the output of the process open.
-        boolean unused = process.toHandle().destroy();
+        process.toHandle().destroy();
     }
 
     /** Waits until the process has ended. */

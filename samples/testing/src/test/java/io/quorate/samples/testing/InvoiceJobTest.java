@@ -47,8 +47,11 @@ class InvoiceJobTest {
 
     /** All of it is read as of one revision, so that it need not stand still. */
     private void assertNothingIsMissing() {
-        Snapshot invoices =
-                observer.session().join().snapshot(Key.of("/invoices")).join();
+        Snapshot invoices = observer.context()
+                .session()
+                .join()
+                .snapshot(Key.of("/invoices"))
+                .join();
         Entry last = invoices.entry(InvoiceJob.LAST).orElseThrow();
         long count = Long.parseLong(last.optionalValue().orElseThrow().utf8());
         for (long number = 1; number <= count; number++) {

@@ -1,5 +1,6 @@
 package io.quorate.linearizability.testing;
 
+import io.quorate.ForAuthors;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -11,6 +12,7 @@ import java.util.stream.Collectors;
  * @param <I> the input of an operation
  * @param <O> the output of an operation
  */
+@ForAuthors
 public record CheckReport<I, O>(List<PartitionReport<I, O>> partitions) {
 
     /** Copies the list. */

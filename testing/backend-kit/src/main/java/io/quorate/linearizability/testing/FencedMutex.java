@@ -1,5 +1,6 @@
 package io.quorate.linearizability.testing;
 
+import io.quorate.ForAuthors;
 import java.util.Set;
 
 /**
@@ -10,6 +11,7 @@ import java.util.Set;
  * have lost, as when a session expires, is recorded as a {@link Release} of unknown outcome called at the last moment
  * the holder was sure of it.
  */
+@ForAuthors
 public final class FencedMutex {
 
     private FencedMutex() {}

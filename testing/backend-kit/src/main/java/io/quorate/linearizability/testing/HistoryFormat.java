@@ -1,5 +1,6 @@
 package io.quorate.linearizability.testing;
 
+import io.quorate.ForAuthors;
 import io.quorate.linearizability.testing.Outcome.Failed;
 import io.quorate.linearizability.testing.Outcome.Returned;
 import io.quorate.linearizability.testing.Outcome.Unknown;
@@ -21,6 +22,7 @@ import java.util.function.Function;
  * @param <I> the input of an operation
  * @param <O> the output of an operation
  */
+@ForAuthors
 public record HistoryFormat<I, O>(Function<String, ? extends I> parseInput, Function<String, ? extends O> parseOutput) {
 
     private static final String RETURNED = " -> ";

@@ -1,5 +1,6 @@
 package io.quorate.linearizability.testing;
 
+import io.quorate.ForAuthors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param <I> the input of an operation
  * @param <O> the output of an operation
  */
+@ForAuthors
 public final class HistoryRecorder<I, O> {
 
     private final LongSupplier time;

@@ -1,5 +1,6 @@
 package io.quorate.linearizability.testing;
 
+import io.quorate.ForAuthors;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -20,6 +21,7 @@ import java.util.List;
  * @param <I> the input of an operation
  * @param <O> the output of an operation
  */
+@ForAuthors
 public final class LinearizabilityChecker<I, O> {
 
     /** The steps that are tried on one object before the checker gives up; some hundred megabytes of memo at worst. */

@@ -1,5 +1,6 @@
 package io.quorate.linearizability.testing;
 
+import io.quorate.ForAuthors;
 import java.util.Set;
 
 /**
@@ -13,6 +14,7 @@ import java.util.Set;
  * @param <I> the input of an operation
  * @param <O> the output of an operation
  */
+@ForAuthors
 public interface Model<S, I, O> {
 
     /** The state before the first operation. */

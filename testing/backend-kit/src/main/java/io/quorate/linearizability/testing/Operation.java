@@ -1,5 +1,7 @@
 package io.quorate.linearizability.testing;
 
+import io.quorate.ForAuthors;
+
 /**
  * One operation of a client on a shared object: a closed interval of time, an input and an outcome.
  *
@@ -12,6 +14,7 @@ package io.quorate.linearizability.testing;
  * @param <I> the input of an operation
  * @param <O> the output of an operation
  */
+@ForAuthors
 public record Operation<I, O>(int client, long callTime, long returnTime, I input, Outcome<O> outcome) {
 
     /** The return time of an operation whose outcome is unknown: later than every time. */

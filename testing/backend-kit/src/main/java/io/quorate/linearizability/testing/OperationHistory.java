@@ -1,5 +1,6 @@
 package io.quorate.linearizability.testing;
 
+import io.quorate.ForAuthors;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -17,6 +18,7 @@ import java.util.stream.Collectors;
  * @param <I> the input of an operation
  * @param <O> the output of an operation
  */
+@ForAuthors
 public final class OperationHistory<I, O> {
 
     private final List<Operation<I, O>> operations;

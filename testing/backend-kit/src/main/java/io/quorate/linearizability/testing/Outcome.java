@@ -1,5 +1,7 @@
 package io.quorate.linearizability.testing;
 
+import io.quorate.ForAuthors;
+
 /**
  * The outcome of one operation, as far as the client knows it.
  *
@@ -9,6 +11,7 @@ package io.quorate.linearizability.testing;
  *
  * @param <O> the output of an operation
  */
+@ForAuthors
 public sealed interface Outcome<O> {
 
     /**

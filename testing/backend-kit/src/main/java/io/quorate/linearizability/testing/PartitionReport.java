@@ -1,5 +1,6 @@
 package io.quorate.linearizability.testing;
 
+import io.quorate.ForAuthors;
 import java.util.List;
 
 /**
@@ -17,6 +18,7 @@ import java.util.List;
  * @param <I> the input of an operation
  * @param <O> the output of an operation
  */
+@ForAuthors
 public record PartitionReport<I, O>(
         Object partition,
         Verdict verdict,

@@ -1,8 +1,10 @@
 package io.quorate.linearizability.testing;
 
+import io.quorate.ForAuthors;
 import java.util.Set;
 
 /** A family of counters from zero, each of which hands out every number once and in order. */
+@ForAuthors
 public final class SequenceCounter {
 
     private SequenceCounter() {}

@@ -1,6 +1,9 @@
 package io.quorate.linearizability.testing;
 
+import io.quorate.ForAuthors;
+
 /** The answer of a linearizability check. */
+@ForAuthors
 public enum Verdict {
     /** There is an order of the operations that respects real time and that the model accepts. */
     LINEARIZABLE,

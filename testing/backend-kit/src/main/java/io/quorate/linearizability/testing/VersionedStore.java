@@ -1,5 +1,6 @@
 package io.quorate.linearizability.testing;
 
+import io.quorate.ForAuthors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Keys are flat here: histories are to use keys without children. The store is empty at first.
  */
+@ForAuthors
 public final class VersionedStore {
 
     /** In place of an expected revision: any will do. */

@@ -32,7 +32,9 @@
  * operations make the search dearer, so keep them to a few per object and the operations per object to some two
  * hundred. A check that ends with {@link io.quorate.linearizability.testing.Verdict#UNKNOWN} proved nothing.
  */
+@ForAuthors
 @NullMarked
 package io.quorate.linearizability.testing;
 
+import io.quorate.ForAuthors;
 import org.jspecify.annotations.NullMarked;

@@ -3,6 +3,7 @@ package io.quorate.spi.testing;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.spi.Session;
 import io.quorate.spi.Watch;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.BeforeEach;
  *
  * <p>After each test all sessions are closed, and neither the service nor the client may keep anything.
  */
+@ForAuthors
 public abstract class BackendContract
         implements BackendFixture.Factory,
                 CommitContract,

@@ -1,6 +1,7 @@
 package io.quorate.spi.testing;
 
 import io.quorate.BackendUnavailableException;
+import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Session;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Assumptions;
  * to this fixture alone and is empty at first. A fixture implements the faults that it lists in {@link #faults()};
  * tests that need another one are reported as skipped, with the name of what is missing. Confined to the test's thread.
  */
+@ForAuthors
 public interface BackendFixture extends AutoCloseable {
 
     /** Creates the fixture of each test in a contract suite. */

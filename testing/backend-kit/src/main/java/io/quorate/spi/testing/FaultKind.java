@@ -1,6 +1,9 @@
 package io.quorate.spi.testing;
 
+import io.quorate.ForAuthors;
+
 /** A fault that a {@link BackendFixture} can cause in a service or in a client's connection. */
+@ForAuthors
 public enum FaultKind {
     /** {@link BackendFixture#cut} and {@link BackendFixture#restore}. */
     CUT,

@@ -1,5 +1,6 @@
 package io.quorate.spi.testing;
 
+import io.quorate.ForAuthors;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
@@ -10,6 +11,7 @@ import java.lang.annotation.Target;
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
+@ForAuthors
 public @interface Guarantee {
 
     /** The numbers. */

@@ -1,6 +1,7 @@
 package io.quorate.spi.testing;
 
 import io.quorate.BackendUnavailableException;
+import io.quorate.ForAuthors;
 import io.quorate.SessionId;
 import io.quorate.spi.Backend;
 import io.quorate.spi.BackendView;
@@ -28,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Between sessions of one client there is no difference but the event loop: each has a connection of its own.
  */
+@ForAuthors
 public final class ModelBackend implements Backend {
 
     /** How long an attempt to connect or to close a session may take. */
@@ -168,7 +170,7 @@ public final class ModelBackend implements Backend {
         time.checkThread();
         closed = true;
         for (ModelSession session : List.copyOf(sessions)) {
-            CompletableFuture<Void> unused = session.closeAsync();
+            session.closeAsync();
         }
         if (!time.isStepping()) {
             time.runUntil(sessions::isEmpty);

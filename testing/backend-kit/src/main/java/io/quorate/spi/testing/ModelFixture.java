@@ -1,5 +1,6 @@
 package io.quorate.spi.testing;
 
+import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Session;
@@ -17,6 +18,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The fixture of the model backend, which supports every fault but the loss of one member among many. */
+@ForAuthors
 public final class ModelFixture implements BackendFixture {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(4);

@@ -3,10 +3,10 @@ package io.quorate.spi.testing;
 import static java.util.Objects.requireNonNull;
 
 import io.quorate.Entry;
+import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.QuorateException;
 import io.quorate.SessionId;
-import io.quorate.Subscription;
 import io.quorate.spi.OpenSession;
 import io.quorate.spi.Watch;
 import io.quorate.spi.WatchBatch;
@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The service uses all the freedom of the contract: revisions have gaps, reads with {@link io.quorate.spi.Read#ANY}
  * are stale, the sequence numbers of a new queue may begin just below their overflow.
  */
+@ForAuthors
 public final class ModelService {
 
     /** How many of the last states may still be shown to a read that asks for any. */
@@ -465,7 +466,7 @@ public final class ModelService {
     private void watchForSilence(SessionRecord session) {
         int begun = incarnation;
         long due = session.lastHeardNanos + session.timeout.toNanos();
-        Subscription unused = time.at(due, () -> {
+        time.at(due, () -> {
             if (begun != incarnation || sessions.get(session.id) != session) {
                 return;
             }

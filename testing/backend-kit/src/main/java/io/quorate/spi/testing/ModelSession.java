@@ -505,8 +505,7 @@ final class ModelSession implements Session, ModelLink.Owner {
             note("closes");
             closing = true;
             Pending<@Nullable Void> close = new Pending<>("close", Kind.CLOSE, ModelRequests::close);
-            CompletableFuture<@Nullable Void> unused =
-                    close.future.whenComplete((result, failure) -> end(SessionState.CLOSED));
+            close.future.whenComplete((result, failure) -> end(SessionState.CLOSED));
             addPending(close);
             eventLoop.schedule(() -> end(SessionState.CLOSED), ModelBackend.CONNECTION_TIMEOUT);
         }

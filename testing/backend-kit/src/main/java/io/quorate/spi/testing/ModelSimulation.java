@@ -2,9 +2,9 @@ package io.quorate.spi.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.ForAuthors;
 import io.quorate.Key;
 import io.quorate.Quorate;
-import io.quorate.Subscription;
 import io.quorate.spi.Session;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +20,7 @@ import java.util.random.RandomGenerator;
  * Base of the simulations that run recipes on the model: clients in virtual time, faults of their sessions, an operator
  * who deletes entries, the end of all faults, and a check of the invariants after every event.
  */
+@ForAuthors
 public final class ModelSimulation {
 
     private static final int LONGEST_PAUSE_MILLIS = 8_000;
@@ -93,7 +94,7 @@ public final class ModelSimulation {
     }
 
     private static Optional<Session> session(Quorate client) {
-        CompletableFuture<Session> current = client.session();
+        CompletableFuture<Session> current = client.context().session();
         return current.isDone() && !current.isCompletedExceptionally() ? Optional.of(current.join()) : Optional.empty();
     }
 
@@ -152,8 +153,7 @@ public final class ModelSimulation {
         fixture.startService();
         clients.forEach(client -> strike(client, SessionFault.RESTORE));
         // A session that opens while its predecessor is being forgotten may still carry a fault of the last moment.
-        Subscription unused = world.after(
-                Duration.ofSeconds(5), () -> clients.forEach(client -> strike(client, SessionFault.RESTORE)));
+        world.after(Duration.ofSeconds(5), () -> clients.forEach(client -> strike(client, SessionFault.RESTORE)));
     }
 
     // ---- looking

@@ -1,5 +1,6 @@
 package io.quorate.spi.testing;
 
+import io.quorate.ForAuthors;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -11,6 +12,7 @@ import java.util.concurrent.TimeUnit;
  * A user's callback executor with one thread, so that nothing else runs on it while a callback blocks. The thread ends
  * by itself when it is idle.
  */
+@ForAuthors
 public final class OneThread implements Executor {
 
     private static final long WAIT_LIMIT_SECONDS = 30;

@@ -1,5 +1,6 @@
 package io.quorate.spi.testing;
 
+import io.quorate.ForAuthors;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -11,6 +12,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** A fixture for a backend that runs in real time. It waits for at most 30 seconds, and then fails the test. */
+@ForAuthors
 public abstract class RealTimeFixture implements BackendFixture {
 
     private static final Duration LIMIT = Duration.ofSeconds(30);

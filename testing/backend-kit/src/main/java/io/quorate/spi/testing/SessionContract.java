@@ -412,7 +412,7 @@ interface SessionContract extends ContractWorld {
             inFlight.add(session.enqueue(QUEUE, "w", null));
         }
         for (CompletableFuture<?> operation : inFlight) {
-            CompletableFuture<?> unused = operation.whenComplete((result, failure) -> completions.incrementAndGet());
+            operation.whenComplete((result, failure) -> completions.incrementAndGet());
         }
         await(session.closeAsync());
         assertThat(inFlight).allSatisfy(operation -> assertThat(operation).isDone());
@@ -452,12 +452,12 @@ interface SessionContract extends ContractWorld {
     default void closeMayBeCalledInEveryKindOfCallback() {
         closedBy(session -> session.eventLoop().execute(session::close));
         closedBy(session -> {
-            CompletableFuture<?> unused = session.get(A, Read.LATEST).thenRun(session::close);
+            session.get(A, Read.LATEST).thenRun(session::close);
         });
         closedBy(session -> session.watch(A, Watch.Scope.ENTRY, batch -> session.close()));
         closedBy(session -> {
             session.onState(state -> session.close());
-            CompletableFuture<?> unused = session.closeAsync();
+            session.closeAsync();
         });
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.spi.testing;
 
+import io.quorate.ForAuthors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Bytes keep their order, and none are lost while a connection lives: data that is held back arrives later, as from
  * the buffers of routers. Safe for use by multiple threads. The proxy's own threads are daemons and end with it.
  */
+@ForAuthors
 public final class TcpProxy implements AutoCloseable {
 
     private static final int BACKLOG = 64;

@@ -1,6 +1,9 @@
 package io.quorate.spi.testing;
 
+import io.quorate.ForAuthors;
+
 /** A failure of user code that the library calls. Code in Kotlin can throw checked exceptions, too. */
+@ForAuthors
 public enum UserFailure {
     /** An ordinary exception. */
     EXCEPTION,

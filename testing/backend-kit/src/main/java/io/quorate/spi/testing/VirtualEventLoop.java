@@ -2,6 +2,7 @@ package io.quorate.spi.testing;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.ForAuthors;
 import io.quorate.Subscription;
 import io.quorate.spi.EventLoop;
 import io.quorate.spi.Ticker;
@@ -14,6 +15,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** An event loop whose tasks run one at a time, in order, as events of a {@link VirtualTime}. */
+@ForAuthors
 public final class VirtualEventLoop implements EventLoop {
 
     private final VirtualTime time;

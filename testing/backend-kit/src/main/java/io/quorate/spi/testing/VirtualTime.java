@@ -2,6 +2,7 @@ package io.quorate.spi.testing;
 
 import static java.util.Objects.requireNonNull;
 
+import io.quorate.ForAuthors;
 import io.quorate.Subscription;
 import io.quorate.spi.Ticker;
 import java.time.Duration;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the thread that created it: other threads are refused.
  */
+@ForAuthors
 public final class VirtualTime {
 
     /** How far {@link #await} and {@link #runUntil(BooleanSupplier)} go before they give up. */

@@ -151,7 +151,7 @@ interface WatchContract extends ContractWorld {
         Session watcher = openElsewhere("watcher");
         Ticket first = enqueue(owner);
         Ticket leaves = enqueue(owner);
-        Ticket unused = enqueue(owner);
+        enqueue(owner);
         RecordedView view = begunWatching(watcher, leaves.key(), Watch.Scope.ENTRY);
         eventually(() -> view.entries().containsKey(leaves.key()), "the watcher sees the ticket");
         await(owner.dequeue(leaves));
@@ -444,7 +444,7 @@ interface WatchContract extends ContractWorld {
             session.eventLoop().execute(() -> {
                 CompletableFuture<?> reply = session.get(A, Read.LATEST);
                 Watch watch = session.watch(A, Watch.Scope.ENTRY, view);
-                CompletableFuture<?> unused = reply.thenRun(() -> {
+                reply.thenRun(() -> {
                     watch.close();
                     batchesAtTheClose.complete(view.batches().size());
                 });
@@ -536,8 +536,7 @@ interface WatchContract extends ContractWorld {
         CompletableFuture<CommitResult> answer = new CompletableFuture<>();
         session.watch(A, Watch.Scope.ENTRY, batch -> {
             if (batch.changes().size() == 1 && !answer.isDone()) {
-                CompletableFuture<?> unused = session.commit(
-                                Commit.builder().create(B, Bytes.utf8("answer")).build())
+                session.commit(Commit.builder().create(B, Bytes.utf8("answer")).build())
                         .thenAccept(answer::complete);
             }
         });

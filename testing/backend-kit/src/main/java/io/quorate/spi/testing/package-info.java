@@ -4,7 +4,9 @@
  *
  * <p>Everything here runs in one thread unless a fixture brings real ones. Nothing sleeps.
  */
+@ForAuthors
 @NullMarked
 package io.quorate.spi.testing;
 
+import io.quorate.ForAuthors;
 import org.jspecify.annotations.NullMarked;

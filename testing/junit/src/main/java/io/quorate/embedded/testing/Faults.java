@@ -1,5 +1,7 @@
 package io.quorate.embedded.testing;
 
+import io.quorate.ForAuthors;
+import io.quorate.Incubating;
 import io.quorate.Quorate;
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.session.EmbeddedBackend;
@@ -283,6 +285,7 @@ public final class Faults {
     }
 
     /** Ends a session as if its timeout had passed. Returns when the session has ended. */
+    @ForAuthors
     public void expire(Session session) {
         history.add("expire(session " + session.id() + ")");
         ensemble.expire(session.id().value());
@@ -326,6 +329,7 @@ public final class Faults {
     // ---- clients of the ZooKeeper port
 
     /** Ends the session of a ZooKeeper client as if its timeout had passed. Returns when the session has ended. */
+    @Incubating
     public void expire(long session) {
         checkSession(session);
         history.add("expire(" + session + ")");
@@ -336,6 +340,7 @@ public final class Faults {
      * Closes the connection of a ZooKeeper client, and prevents new ones until the fault is healed. If that takes
      * longer than the session timeout, the session ends.
      */
+    @Incubating
     public Fault cut(long session) {
         checkSession(session);
         return inject(
@@ -354,6 +359,7 @@ public final class Faults {
      *
      * @return cancels the fault when it is healed, unless a reply was already lost
      */
+    @Incubating
     public Fault loseReplyAfterCommit(long session) {
         checkSession(session);
         Interference loss = Interference.breakAtNext(Interference.Message.WRITE_REPLY);
@@ -371,6 +377,7 @@ public final class Faults {
      *
      * @param by not negative; simultaneous delays add up
      */
+    @Incubating
     public Fault delay(long session, Duration by) {
         checkSession(session);
         checkDelay(by);

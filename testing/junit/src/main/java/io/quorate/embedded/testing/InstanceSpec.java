@@ -1,5 +1,6 @@
 package io.quorate.embedded.testing;
 
+import io.quorate.Incubating;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Servers keep their data in memory. If their directories must remain after {@code close()}, they keep it there, and
  * later servers with the same directories find it.
  */
+@Incubating
 public final class InstanceSpec {
 
     private static final String HOST = "127.0.0.1";

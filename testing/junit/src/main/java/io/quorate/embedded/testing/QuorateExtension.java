@@ -180,7 +180,7 @@ public final class QuorateExtension
     /** Begins a test. Called by JUnit. */
     @Override
     public void beforeEach(ExtensionContext context) {
-        TestRun unused = run(context);
+        run(context);
     }
 
     private TestRun run(ExtensionContext context) {

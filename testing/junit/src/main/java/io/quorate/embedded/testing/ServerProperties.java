@@ -62,7 +62,7 @@ final class ServerProperties {
         }
         try {
             option.accept(value.strip());
-            ZooKeeperPortOptions unused = options.build();
+            options.build();
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
                     printable("the system property " + name + " is not valid: " + e.getMessage()), e);

@@ -130,7 +130,7 @@ public final class TestEnsemble implements AutoCloseable {
 
     private void resumePort() {
         if (suspended.getAndSet(false)) {
-            ZooKeeperPort unused = openPort(
+            openPort(
                     Objects.requireNonNull(portOptions.get()),
                     Stream.of(port().connectString().split(",", -1))
                             .mapToInt(address -> Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)))
@@ -196,7 +196,7 @@ public final class TestEnsemble implements AutoCloseable {
 
     Session sessionOf(Quorate client) {
         try {
-            return client.session().get(SESSION_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+            return client.context().session().get(SESSION_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while waiting for the session of the client", e);

@@ -1,5 +1,6 @@
 package io.quorate.embedded.testing;
 
+import io.quorate.Incubating;
 import io.quorate.embedded.EnsembleOptions;
 import io.quorate.embedded.ZooKeeperPort;
 import io.quorate.embedded.ZooKeeperPortOptions;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * {@code znode.container.checkIntervalMs} and {@code zookeeper.DigestAuthenticationProvider.superDigest}. They throw
  * {@link IllegalArgumentException} if one of them is not valid.
  */
+@Incubating
 public final class TestingCluster implements Closeable {
 
     private final TestEnsemble ensemble;

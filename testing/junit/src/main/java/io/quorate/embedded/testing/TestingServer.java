@@ -1,5 +1,6 @@
 package io.quorate.embedded.testing;
 
+import io.quorate.Incubating;
 import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The server listens on the loopback interface. Its port belongs to it from the constructor until it is stopped or
  * closed. It takes the same system properties of ZooKeeper as {@link TestingCluster}.
  */
+@Incubating
 public final class TestingServer implements Closeable {
 
     private final TestingCluster cluster;

@@ -1,5 +1,6 @@
 package io.quorate.embedded.testing;
 
+import io.quorate.Incubating;
 import java.io.Closeable;
 import java.io.IOException;
 
@@ -7,6 +8,7 @@ import java.io.IOException;
  * One server of a {@link TestingCluster}, with the methods of Curator's class of the same name. Its port stays open,
  * but clients are turned away while it is stopped.
  */
+@Incubating
 public final class TestingZooKeeperServer implements Closeable {
 
     private final TestEnsemble ensemble;

@@ -218,8 +218,8 @@ public final class VirtualClient {
         ensemble.note(name + " " + what);
         ClientSession present = session;
         if (present == null) {
-            throw new IllegalStateException(
-                    printable(name + " has no session yet: use it first, or call await(quorate().session())"));
+            throw new IllegalStateException(printable(
+                    name + " has no session yet: use it first, or call await(quorate().context().session())"));
         }
         action.accept(present);
         planRun();

@@ -13,6 +13,7 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
                 // The first start takes a lock, as most test suites do.
                 "io.quorate.lease",
                 "io.quorate.lock",
+                "io.quorate.recipe",
                 "io.quorate.spi..",
                 "io.quorate.internal",
                 "io.quorate.embedded..",

@@ -107,7 +107,7 @@ final class CounterExampleTest {
             for (int id = 1; id <= 3; id++) {
                 int self = id;
                 VirtualClient client = ensemble.client("client-" + id);
-                Session session = ensemble.await(client.quorate().session());
+                Session session = ensemble.await(client.quorate().context().session());
                 for (int i = 0; i < 20; i++) {
                     ensemble.clock()
                             .after(Duration.ofMillis(7L * i), () -> increment(recorder, self, session, guarded));

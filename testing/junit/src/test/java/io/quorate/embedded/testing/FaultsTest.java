@@ -71,7 +71,7 @@ class FaultsTest {
     }
 
     private static Session session(Quorate client) {
-        return client.session().join();
+        return client.context().session().join();
     }
 
     private static CompletableFuture<CommitResult> create(Quorate client, Key key) {

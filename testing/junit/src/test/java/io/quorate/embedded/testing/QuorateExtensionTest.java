@@ -83,10 +83,11 @@ class QuorateExtensionTest {
         @Test
         void eachClientHasItsOwnSession(EmbeddedEnsemble ensemble, Quorate one, Quorate other, Faults faults) {
             assertThat(List.of(ofConstructor, one, other))
-                    .extracting(client -> client.session().join().id())
+                    .extracting(client -> client.context().session().join().id())
                     .doesNotHaveDuplicates();
             assertThat(List.of(one, other))
-                    .extracting(client -> client.session().join().options().ownerName())
+                    .extracting(client ->
+                            client.context().session().join().options().ownerName())
                     .doesNotHaveDuplicates()
                     .allMatch(name -> name.startsWith("Parameters.eachClientHasItsOwnSession-"));
             assertThat(ensemble.status()).hasSize(3);
@@ -126,7 +127,12 @@ class QuorateExtensionTest {
         @Test
         @Order(2)
         void findsNone(EmbeddedEnsemble ensemble, Quorate client) throws Exception {
-            assertThat(client.session().join().snapshot(Key.ROOT).join().entries())
+            assertThat(client.context()
+                            .session()
+                            .join()
+                            .snapshot(Key.ROOT)
+                            .join()
+                            .entries())
                     .isEmpty();
         }
     }
@@ -147,7 +153,7 @@ class QuorateExtensionTest {
 
         @Test
         void usesIt() {
-            assertThat(CLIENTS.get(0).session().join().state()).isEqualTo(SessionState.CONNECTED);
+            assertThat(CLIENTS.get(0).context().session().join().state()).isEqualTo(SessionState.CONNECTED);
         }
 
         @Test
@@ -159,7 +165,7 @@ class QuorateExtensionTest {
     @Test
     void clientOfABeforeAllMethodLivesAsLongAsTheClass() {
         assertAllPass(KeptClient.class, 2);
-        assertThat(KeptClient.CLIENTS.get(0).session()).isCompletedExceptionally();
+        assertThat(KeptClient.CLIENTS.get(0).context().session()).isCompletedExceptionally();
     }
 
     // ---- the life of the ensemble
@@ -289,7 +295,7 @@ class QuorateExtensionTest {
     static class KeepsALock {
         @Test
         void keepsALock(Quorate client) throws Exception {
-            LockLease unused = client.lock("orders/42").acquire();
+            client.lock("orders/42").acquire();
         }
     }
 
@@ -306,7 +312,7 @@ class QuorateExtensionTest {
     static class KeepsAWatch {
         @Test
         void keepsAWatch(Quorate client) {
-            client.session().join().watch(Key.of("/orders"), Watch.Scope.SUBTREE, batch -> {});
+            client.context().session().join().watch(Key.of("/orders"), Watch.Scope.SUBTREE, batch -> {});
         }
     }
 
@@ -379,12 +385,12 @@ class QuorateExtensionTest {
     static class MayLeak {
         @Test
         void keepsALock(Quorate client) throws Exception {
-            LockLease unused = client.lock("orders").acquire();
+            client.lock("orders").acquire();
         }
 
         @Test
         void keepsTheSameLock(Quorate client) throws Exception {
-            LockLease unused = client.lock("orders").acquire();
+            client.lock("orders").acquire();
         }
     }
 
@@ -397,7 +403,7 @@ class QuorateExtensionTest {
     static class LeaksAndFails {
         @Test
         void leaksAndFails(Quorate client) throws Exception {
-            LockLease unused = client.lock("orders").acquire();
+            client.lock("orders").acquire();
             throw new IllegalStateException("the application is wrong");
         }
     }

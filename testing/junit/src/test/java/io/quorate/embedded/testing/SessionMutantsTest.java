@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.Quorate;
 import io.quorate.embedded.EmbeddedEnsemble;
-import io.quorate.mutation.testing.FirstFailure;
 import io.quorate.mutation.testing.MutatedClasses;
 import io.quorate.support.Full;
 import java.util.List;
@@ -12,6 +11,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.platform.engine.TestExecutionResult;
+import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.testkit.engine.EngineTestKit;
+import org.junit.platform.testkit.engine.Events;
 
 /** The tests in virtual time must detect each {@link SessionBug}. */
 @Full
@@ -22,9 +25,12 @@ class SessionMutantsTest {
     void namedTestDetectsTheMutant(SessionBug bug) throws Exception {
         MutatedClasses classes = MutatedClasses.with(bug.mutations, Quorate.class, EmbeddedEnsemble.class);
 
-        assertThat(FirstFailure.in(classes.loadClass(bug.test.getName())))
-                .as("the failure of %s", bug)
-                .isNotNull();
+        assertThat(run(classes.loadClass(bug.test.getName())).failed().stream())
+                .as("the failures of %s", bug)
+                .isNotEmpty()
+                .allSatisfy(event -> assertThat(event.getRequiredPayload(TestExecutionResult.class)
+                                .getThrowable())
+                        .containsInstanceOf(AssertionError.class));
     }
 
     static List<String> tests() {
@@ -37,6 +43,16 @@ class SessionMutantsTest {
     @ParameterizedTest
     @MethodSource("tests")
     void namedTestPassesWithoutAMutant(String test) throws Exception {
-        assertThat(FirstFailure.in(MutatedClasses.unchanged().loadClass(test))).isNull();
+        Events events = run(MutatedClasses.unchanged().loadClass(test));
+
+        events.assertStatistics(statistics -> statistics.failed(0));
+        assertThat(events.succeeded().count()).isPositive();
+    }
+
+    private static Events run(Class<?> test) {
+        return EngineTestKit.engine("junit-jupiter")
+                .selectors(DiscoverySelectors.selectClass(test))
+                .execute()
+                .testEvents();
     }
 }

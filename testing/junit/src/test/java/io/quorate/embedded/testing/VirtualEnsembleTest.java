@@ -262,8 +262,8 @@ final class VirtualEnsembleTest {
         try (VirtualEnsemble ensemble = VirtualEnsemble.start(3)) {
             VirtualClient app = ensemble.client("app");
             LockLease lease = app.quorate().lock("report").acquire();
-            Session observer =
-                    ensemble.await(ensemble.client("observer").quorate().session());
+            Session observer = ensemble.await(
+                    ensemble.client("observer").quorate().context().session());
             CompletableFuture<Void> closed = app.quorate().closeAsync();
 
             ensemble.await(lease.closeAsync());
@@ -282,9 +282,9 @@ final class VirtualEnsembleTest {
     void ticketRemovedBeforeItIsReportedNamesThoseStillAhead() throws InterruptedException {
         try (VirtualEnsemble ensemble = VirtualEnsemble.start(3)) {
             VirtualClient app = ensemble.client("app");
-            Session operator =
-                    ensemble.await(ensemble.client("operator").quorate().session());
-            Session session = ensemble.await(app.quorate().session());
+            Session operator = ensemble.await(
+                    ensemble.client("operator").quorate().context().session());
+            Session session = ensemble.await(app.quorate().context().session());
             Key queue = Key.of("/queue");
             Ticket first = ensemble.await(session.enqueue(queue, "x", null));
             CompletableFuture<Ticket> second = session.enqueue(queue, "x", null);
@@ -311,7 +311,7 @@ final class VirtualEnsembleTest {
         try (VirtualEnsemble ensemble = VirtualEnsemble.start(3)) {
             VirtualClient app = ensemble.client("app");
             VirtualClient other = ensemble.client("other");
-            Session session = ensemble.await(app.quorate().session());
+            Session session = ensemble.await(app.quorate().context().session());
             List<String> reported = new ArrayList<>();
             session.onState(state -> reported.add(state.name()));
             session.watch(Key.of("/a"), Watch.Scope.ENTRY, batch -> reported.add(batch.gap() ? "gap" : "batch"));
@@ -321,6 +321,7 @@ final class VirtualEnsembleTest {
             session.eventLoop().execute(() -> {
                 // The event loop is executing a task during all of this.
                 CompletableFuture<?> created = other.quorate()
+                        .context()
                         .session()
                         .thenCompose(theirs -> theirs.commit(
                                 Commit.builder().create(Key.of("/a"), null).build()));

@@ -57,7 +57,8 @@ public abstract class BarrierContract extends RecipeContract {
         List<Quorate> clients = List.of(open("ana"), open("ben"), open("cleo"));
         for (int round = 0; round < 3; round++) {
             List<CompletableFuture<Arrival>> entering = new ArrayList<>();
-            clients.forEach(client -> entering.add(client.barrier(NAME, 3).enterAsync(LONG)));
+            clients.forEach(client ->
+                    entering.add(DistributedBarrier.of(client, NAME, 3).enterAsync(LONG)));
             List<Arrival> arrivals = entering.stream().map(this::await).toList();
             List<CompletableFuture<Void>> leaving = new ArrayList<>();
             for (Arrival arrival : arrivals) {
@@ -110,7 +111,7 @@ public abstract class BarrierContract extends RecipeContract {
         for (int millis = 1; millis < 9; millis++) {
             List<CompletableFuture<Arrival>> entering = new ArrayList<>();
             for (Quorate client : clients) {
-                entering.add(client.barrier(NAME, 3).enterAsync(Duration.ofMillis(millis)));
+                entering.add(DistributedBarrier.of(client, NAME, 3).enterAsync(Duration.ofMillis(millis)));
             }
             List<Arrival> entered = new ArrayList<>();
             for (CompletableFuture<Arrival> each : entering) {
@@ -130,7 +131,7 @@ public abstract class BarrierContract extends RecipeContract {
         fixture().require(FaultKind.CUT);
         Watcher<SortedMap<Key, Entry>> queue = watch();
         Quorate client = open("ana");
-        CompletableFuture<Arrival> ana = client.barrier(NAME, 3).enterAsync(LONG);
+        CompletableFuture<Arrival> ana = DistributedBarrier.of(client, NAME, 3).enterAsync(LONG);
         awaitParties(queue, 1);
         Session session = session(client);
 
@@ -176,7 +177,8 @@ public abstract class BarrierContract extends RecipeContract {
         Watcher<SortedMap<Key, Entry>> queue = watch();
         CompletableFuture<Arrival> ana = barrier("ana").enterAsync(LONG);
         awaitParties(queue, 1);
-        CompletableFuture<Arrival> two = open("ben").barrier(NAME, 2).enterAsync(LONG);
+        CompletableFuture<Arrival> two =
+                DistributedBarrier.of(open("ben"), NAME, 2).enterAsync(LONG);
 
         assertThatThrownBy(() -> await(two))
                 .isInstanceOf(IllegalStateException.class)
@@ -192,11 +194,11 @@ public abstract class BarrierContract extends RecipeContract {
     @Test
     void badInputIsRefusedBeforeAnythingIsSent() {
         Quorate client = open("ana");
-        assertThatThrownBy(() -> client.barrier(NAME, 0)).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> client.barrier(NAME, DistributedBarrier.MAX_PARTIES + 1))
+        assertThatThrownBy(() -> DistributedBarrier.of(client, NAME, 0)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> DistributedBarrier.of(client, NAME, DistributedBarrier.MAX_PARTIES + 1))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("1 to 100");
-        await(client.barrier(NAME, 1).enterAsync(Duration.ofSeconds(Long.MAX_VALUE)));
+        await(DistributedBarrier.of(client, NAME, 1).enterAsync(Duration.ofSeconds(Long.MAX_VALUE)));
     }
 
     /**
@@ -209,7 +211,8 @@ public abstract class BarrierContract extends RecipeContract {
         List<Quorate> clients = List.of(open("ana"), open("ben"));
         List<CompletableFuture<Arrival>> entering = new ArrayList<>();
         for (int i = 0; i < DistributedBarrier.MAX_PARTIES; i++) {
-            DistributedBarrier barrier = clients.get(i % 2).barrier(NAME, DistributedBarrier.MAX_PARTIES);
+            DistributedBarrier barrier =
+                    DistributedBarrier.of(clients.get(i % 2), NAME, DistributedBarrier.MAX_PARTIES);
             entering.add(barrier.enterAsync(LONG));
         }
 
@@ -268,11 +271,12 @@ public abstract class BarrierContract extends RecipeContract {
     void lastPartyEntersAndLeavesWithZeroTimeout() throws InterruptedException {
         allowBlockingCalls();
         Watcher<SortedMap<Key, Entry>> queue = watch();
-        CompletableFuture<Arrival> ana = open("ana").barrier(NAME, 2).enterAsync(LONG);
+        CompletableFuture<Arrival> ana =
+                DistributedBarrier.of(open("ana"), NAME, 2).enterAsync(LONG);
         awaitParties(queue, 1);
         Quorate ben = open("ben");
 
-        Arrival last = ben.barrier(NAME, 2).enter(Duration.ZERO);
+        Arrival last = DistributedBarrier.of(ben, NAME, 2).enter(Duration.ZERO);
         CompletableFuture<Void> leaving = await(ana).leaveAsync(LONG);
         eventually(
                 () -> queue.current().values().stream()
@@ -289,10 +293,11 @@ public abstract class BarrierContract extends RecipeContract {
         Watcher<SortedMap<Key, Entry>> queue = watch();
         Quorate client = open("ana");
 
-        assertThatThrownBy(() -> await(client.barrier(NAME, 2).enterAsync(Duration.ZERO)))
+        assertThatThrownBy(() -> await(DistributedBarrier.of(client, NAME, 2).enterAsync(Duration.ZERO)))
                 .isInstanceOf(TimeoutExceededException.class)
                 .hasMessageContaining("parties are there");
-        await(await(client.barrier(NAME, 1).enterAsync(Duration.ZERO)).leaveAsync(Duration.ZERO));
+        await(await(DistributedBarrier.of(client, NAME, 1).enterAsync(Duration.ZERO))
+                .leaveAsync(Duration.ZERO));
 
         awaitParties(queue, 0);
     }
@@ -317,7 +322,7 @@ public abstract class BarrierContract extends RecipeContract {
         fixture().require(FaultKind.EXPIRE);
         Watcher<SortedMap<Key, Entry>> queue = watch();
         Quorate client = open("ana");
-        CompletableFuture<Arrival> ana = client.barrier(NAME, 3).enterAsync(LONG);
+        CompletableFuture<Arrival> ana = DistributedBarrier.of(client, NAME, 3).enterAsync(LONG);
         awaitParties(queue, 1);
         Key before = queue.current().lastKey();
 
@@ -340,7 +345,7 @@ public abstract class BarrierContract extends RecipeContract {
                         ? CompletableFuture.failedFuture(new BackendUnavailableException("the backend is busy", null))
                         : call.get());
         Quorate client = open(backend, options("ana"));
-        CompletableFuture<Arrival> ana = client.barrier(NAME, 1).enterAsync(LONG);
+        CompletableFuture<Arrival> ana = DistributedBarrier.of(client, NAME, 1).enterAsync(LONG);
         eventually(() -> requests.get() == 1, "the backend has refused a ticket");
 
         fixture().expire(session(client));
@@ -384,10 +389,11 @@ public abstract class BarrierContract extends RecipeContract {
         fixture().require(FaultKind.LOSE_REPLY);
         Watcher<SortedMap<Key, Entry>> queue = watch();
         List<Quorate> clients = List.of(open("ana"), open("ben"));
-        CompletableFuture<Arrival> ana = clients.get(0).barrier(NAME, 2).enterAsync(LONG);
+        CompletableFuture<Arrival> ana =
+                DistributedBarrier.of(clients.get(0), NAME, 2).enterAsync(LONG);
         awaitParties(queue, 1);
         fixture().loseNextReply(session(clients.get(1)));
-        Arrival ben = await(clients.get(1).barrier(NAME, 2).enterAsync(LONG));
+        Arrival ben = await(DistributedBarrier.of(clients.get(1), NAME, 2).enterAsync(LONG));
         fixture().loseNextReply(session(clients.get(0)));
         CompletableFuture<Void> leaving = await(ana).leaveAsync(LONG);
         fixture().loseNextReply(session(clients.get(1)));
@@ -401,11 +407,12 @@ public abstract class BarrierContract extends RecipeContract {
     void barrierSurvivesTheDeathOfTheServicesLeader() {
         fixture().require(FaultKind.KILL_LEADER);
         Watcher<SortedMap<Key, Entry>> queue = watch();
-        CompletableFuture<Arrival> ana = open("ana").barrier(NAME, 2).enterAsync(LONG);
+        CompletableFuture<Arrival> ana =
+                DistributedBarrier.of(open("ana"), NAME, 2).enterAsync(LONG);
         awaitParties(queue, 1);
 
         fixture().killLeader();
-        Arrival ben = await(open("ben").barrier(NAME, 2).enterAsync(LONG));
+        Arrival ben = await(DistributedBarrier.of(open("ben"), NAME, 2).enterAsync(LONG));
 
         CompletableFuture<Void> leaving = ben.leaveAsync(LONG);
         await(await(ana).leaveAsync(LONG));
@@ -419,7 +426,7 @@ public abstract class BarrierContract extends RecipeContract {
         assumeRealTime();
         DistributedBarrier connected = barrier("ana");
         fixture().stopService();
-        DistributedBarrier neverConnected = openLazily("ben").barrier(NAME, 3);
+        DistributedBarrier neverConnected = DistributedBarrier.of(openLazily("ben"), NAME, 3);
 
         for (DistributedBarrier barrier : List.of(connected, neverConnected)) {
             assertThatThrownBy(() -> barrier.enter(SHORT))
@@ -436,7 +443,7 @@ public abstract class BarrierContract extends RecipeContract {
     void closedClientLeavesAndBreaksItsRound() {
         Watcher<SortedMap<Key, Entry>> queue = watch();
         Quorate waiting = open("ana");
-        CompletableFuture<Arrival> ana = waiting.barrier(NAME, 3).enterAsync(LONG);
+        CompletableFuture<Arrival> ana = DistributedBarrier.of(waiting, NAME, 3).enterAsync(LONG);
         awaitParties(queue, 1);
         await(waiting.closeAsync());
         assertThatThrownBy(() -> await(ana)).hasMessageContaining("closed");
@@ -452,8 +459,9 @@ public abstract class BarrierContract extends RecipeContract {
     void cancelledPartyLeavesNothing() {
         Watcher<SortedMap<Key, Entry>> queue = watch();
         Quorate client = open("ana");
-        client.barrier(NAME, 2).enterAsync(LONG).cancel(false);
-        CompletableFuture<Arrival> waiting = client.barrier(NAME, 2).enterAsync(LONG);
+        DistributedBarrier.of(client, NAME, 2).enterAsync(LONG).cancel(false);
+        CompletableFuture<Arrival> waiting =
+                DistributedBarrier.of(client, NAME, 2).enterAsync(LONG);
         awaitParties(queue, 1);
 
         waiting.cancel(false);
@@ -485,7 +493,7 @@ public abstract class BarrierContract extends RecipeContract {
     void partyThatIsInterruptedBeforeItLeavesBreaksTheRound() {
         assumeRealTime();
         Watcher<SortedMap<Key, Entry>> queue = watch();
-        DistributedBarrier barrier = open("ana").barrier(NAME, 1);
+        DistributedBarrier barrier = DistributedBarrier.of(open("ana"), NAME, 1);
 
         assertThatThrownBy(() -> barrier.run(LONG, Thread.currentThread()::interrupt))
                 .isInstanceOf(InterruptedException.class);
@@ -503,7 +511,8 @@ public abstract class BarrierContract extends RecipeContract {
                         : call.get());
         Watcher<SortedMap<Key, Entry>> queue = watch();
         Quorate client = open(backend, options("ana"));
-        CompletableFuture<Arrival> entering = client.barrier(NAME, 2).enterAsync(LONG);
+        CompletableFuture<Arrival> entering =
+                DistributedBarrier.of(client, NAME, 2).enterAsync(LONG);
         awaitParties(queue, 1);
 
         entering.cancel(false);
@@ -561,7 +570,7 @@ public abstract class BarrierContract extends RecipeContract {
     // ---- short forms
 
     private DistributedBarrier barrier(String owner) {
-        return byOwner.computeIfAbsent(owner, this::open).barrier(NAME, 3);
+        return DistributedBarrier.of(byOwner.computeIfAbsent(owner, this::open), NAME, 3);
     }
 
     /** Lets three clients enter, the same ones each time. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.Key;
 import io.quorate.Quorate;
 import io.quorate.barrier.Arrival;
+import io.quorate.barrier.DistributedBarrier;
 import io.quorate.barrier.DistributedCountDownLatch;
 import io.quorate.spi.Listing;
 import io.quorate.spi.Read;
@@ -65,7 +66,8 @@ public abstract class BarrierDeploymentContract extends RecipeContract {
     /** Begins to enter, and waits until the ticket of the party is there. */
     private CompletableFuture<Arrival> arrive(Quorate client, int parties) {
         List<Key> known = children(client, QUEUE);
-        CompletableFuture<Arrival> arrival = client.barrier(NAME, parties).enterAsync(LONG);
+        CompletableFuture<Arrival> arrival =
+                DistributedBarrier.of(client, NAME, parties).enterAsync(LONG);
         eventually(() -> arrival.isDone() || !known.containsAll(children(client, QUEUE)), "the party has arrived");
         return arrival;
     }
@@ -76,7 +78,7 @@ public abstract class BarrierDeploymentContract extends RecipeContract {
 
         for (int round = 0; round < 2; round++) {
             leaveTogether(clients.stream()
-                    .map(client -> client.barrier(NAME, 3).enterAsync(LONG))
+                    .map(client -> DistributedBarrier.of(client, NAME, 3).enterAsync(LONG))
                     .toList());
         }
     }
@@ -87,19 +89,20 @@ public abstract class BarrierDeploymentContract extends RecipeContract {
         Assumptions.assumeTrue(fixture().virtualTime().isPresent(), "needs virtual time");
         Quorate slow = open("ana", Duration.ofSeconds(10));
         Quorate ben = open("ben");
-        CompletableFuture<Arrival> entering = slow.barrier(NAME, 2).enterAsync(LONG);
-        Arrival other = await(ben.barrier(NAME, 2).enterAsync(LONG));
+        CompletableFuture<Arrival> entering =
+                DistributedBarrier.of(slow, NAME, 2).enterAsync(LONG);
+        Arrival other = await(DistributedBarrier.of(ben, NAME, 2).enterAsync(LONG));
         CompletableFuture<Void> leaving = await(entering).leaveAsync(LONG);
         fixture().virtualTime().orElseThrow().advance(Duration.ofSeconds(1));
         Session paused = session(slow);
         fixture().cut(paused);
 
         await(other.leaveAsync(LONG));
-        CompletableFuture<Arrival> next = ben.barrier(NAME, 2).enterAsync(LONG);
+        CompletableFuture<Arrival> next = DistributedBarrier.of(ben, NAME, 2).enterAsync(LONG);
         fixture().restore(paused);
 
         await(leaving);
-        leaveTogether(List.of(next, slow.barrier(NAME, 2).enterAsync(LONG)));
+        leaveTogether(List.of(next, DistributedBarrier.of(slow, NAME, 2).enterAsync(LONG)));
     }
 
     /** ZooKeeper removes empty containers only once a minute. */
@@ -109,7 +112,7 @@ public abstract class BarrierDeploymentContract extends RecipeContract {
         Assumptions.assumeTrue(fixture().virtualTime().isPresent(), "needs virtual time");
         Quorate client = open("ana");
 
-        leaveTogether(List.of(client.barrier(NAME, 1).enterAsync(LONG)));
+        leaveTogether(List.of(DistributedBarrier.of(client, NAME, 1).enterAsync(LONG)));
 
         eventually(() -> children(client, Key.of("/barriers")).isEmpty(), "the barrier is gone");
     }
@@ -117,8 +120,8 @@ public abstract class BarrierDeploymentContract extends RecipeContract {
     @Test
     void resetLatchLeavesNothing() {
         Quorate client = open("ana");
-        DistributedCountDownLatch first = client.countDownLatch("import/eu/1", 1);
-        DistributedCountDownLatch second = client.countDownLatch("import/eu/2", 1);
+        DistributedCountDownLatch first = DistributedCountDownLatch.of(client, "import/eu/1", 1);
+        DistributedCountDownLatch second = DistributedCountDownLatch.of(client, "import/eu/2", 1);
         await(first.countDownAsync("part"));
         await(second.countDownAsync("part"));
 
@@ -131,8 +134,8 @@ public abstract class BarrierDeploymentContract extends RecipeContract {
 
     @Test
     void eachReleaseWaitsForItsOwnNumberOfParts() {
-        DistributedCountDownLatch before = open("old").countDownLatch(NAME, 2);
-        DistributedCountDownLatch after = open("new").countDownLatch(NAME, 3);
+        DistributedCountDownLatch before = DistributedCountDownLatch.of(open("old"), NAME, 2);
+        DistributedCountDownLatch after = DistributedCountDownLatch.of(open("new"), NAME, 3);
         CompletableFuture<Void> open = after.awaitAsync();
         await(before.countDownAsync("part-1"));
         await(before.countDownAsync("part-2"));

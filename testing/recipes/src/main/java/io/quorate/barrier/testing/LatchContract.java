@@ -74,7 +74,7 @@ public abstract class LatchContract extends RecipeContract {
     @Test
     void partsSurviveTheirClient() {
         Quorate client = open("ana");
-        await(client.countDownLatch(NAME, 2).countDownAsync("part-1"));
+        await(DistributedCountDownLatch.of(client, NAME, 2).countDownAsync("part-1"));
         await(client.closeAsync());
 
         assertThat(await(latch("ana", 2).countedPartsAsync())).containsExactly("part-1");
@@ -83,14 +83,14 @@ public abstract class LatchContract extends RecipeContract {
     @Test
     void badInputIsRefusedBeforeAnythingIsSent() {
         Quorate client = open("ana");
-        DistributedCountDownLatch latch = client.countDownLatch(NAME, 2);
+        DistributedCountDownLatch latch = DistributedCountDownLatch.of(client, NAME, 2);
 
         assertThatThrownBy(() -> latch.countDownAsync("a/b")).isInstanceOf(InvalidKeyException.class);
         assertThatThrownBy(() -> latch.countDownAsync("")).isInstanceOf(InvalidKeyException.class);
-        assertThatThrownBy(() -> client.countDownLatch(NAME, 0))
+        assertThatThrownBy(() -> DistributedCountDownLatch.of(client, NAME, 0))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("1 to 100");
-        assertThatThrownBy(() -> client.countDownLatch(NAME, DistributedCountDownLatch.MAX_PARTS + 1))
+        assertThatThrownBy(() -> DistributedCountDownLatch.of(client, NAME, DistributedCountDownLatch.MAX_PARTS + 1))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThat(await(latch.getCountAsync())).isEqualTo(2);
     }
@@ -144,7 +144,7 @@ public abstract class LatchContract extends RecipeContract {
     void partWithLostReplyIsCounted() {
         fixture().require(FaultKind.LOSE_REPLY);
         Quorate client = open("ana");
-        DistributedCountDownLatch latch = client.countDownLatch(NAME, 2);
+        DistributedCountDownLatch latch = DistributedCountDownLatch.of(client, NAME, 2);
         await(latch.countDownAsync("part-1"));
         fixture().loseNextReply(session(client));
 
@@ -157,7 +157,8 @@ public abstract class LatchContract extends RecipeContract {
     void waiterSurvivesTheEndOfItsSession() {
         fixture().require(FaultKind.EXPIRE);
         Quorate client = open("waiter");
-        CompletableFuture<Void> open = client.countDownLatch(NAME, 2).awaitAsync();
+        CompletableFuture<Void> open =
+                DistributedCountDownLatch.of(client, NAME, 2).awaitAsync();
         DistributedCountDownLatch ana = latch("ana", 2);
         await(ana.countDownAsync("part-1"));
 
@@ -231,7 +232,7 @@ public abstract class LatchContract extends RecipeContract {
     @Test
     void cancelledOrClosedWaiterStops() {
         Quorate client = open("waiter");
-        DistributedCountDownLatch latch = client.countDownLatch(NAME, 2);
+        DistributedCountDownLatch latch = DistributedCountDownLatch.of(client, NAME, 2);
         latch.awaitAsync().cancel(false);
         CompletableFuture<Void> open = latch.awaitAsync();
 
@@ -244,6 +245,6 @@ public abstract class LatchContract extends RecipeContract {
     }
 
     private DistributedCountDownLatch latch(String owner, int parts) {
-        return open(owner).countDownLatch(NAME, parts);
+        return DistributedCountDownLatch.of(open(owner), NAME, parts);
     }
 }

@@ -226,7 +226,7 @@ public abstract class CircuitBreakerContract extends BreakerCallContract {
         eventually(
                 () -> {
                     // If the connection was lost for a moment, the first probe was not one of the shared round.
-                    var unused = a.tryAcquirePermission();
+                    a.tryAcquirePermission();
                     return b.view().epoch() >= 3;
                 },
                 "the round has failed");

@@ -129,7 +129,7 @@ public abstract class GuardedBackendContract extends RecipeContract {
         guarded.hang(session);
 
         for (int i = 0; i < 10; i++) {
-            CompletableFuture<?> unused = session.get(KEY, Read.LATEST);
+            session.get(KEY, Read.LATEST);
         }
         guarded.eventually(() -> !isClosed(guard), "the guard is open");
         assertRefused(guard, session.get(KEY, Read.LATEST));
@@ -199,7 +199,7 @@ public abstract class GuardedBackendContract extends RecipeContract {
                 session.commit(
                         Commit.builder().create(KEY, Bytes.utf8("inside")).build()));
         assertRefused(guard, inside.lock("others").acquireAsync());
-        Session ofOther = guarded.await(other.session());
+        Session ofOther = guarded.await(other.context().session());
         guarded.await(ofOther.commit(
                 Commit.builder().create(KEY, Bytes.utf8("outside")).build()));
         guarded.eventually(() -> batches.size() == 2, "the watch reports the commit");
@@ -285,7 +285,7 @@ public abstract class GuardedBackendContract extends RecipeContract {
     }
 
     private int tickets(Quorate client) {
-        Session session = guarded.await(client.session());
+        Session session = guarded.await(client.context().session());
         return guarded.await(session.list(Key.of("/locks/orders"), Listing.Content.KEYS, Read.LATEST))
                 .keys()
                 .size();

@@ -205,7 +205,7 @@ abstract class ConfigPublisherContract extends OneConfigWorld {
         ConfigPublisher.Publication second = await(publisher.publishAsync(uniform(1, 2)));
         List<Throwable> refusals = new CopyOnWriteArrayList<>();
 
-        await(client.session()).eventLoop().execute(() -> {
+        await(client.context().session()).eventLoop().execute(() -> {
             refusals.add(catchThrowable(() -> publisher.publish(uniform(1, 3))));
             refusals.add(catchThrowable(() -> publisher.rollbackTo(first.revision(), "ana")));
         });

@@ -49,7 +49,7 @@ abstract class BalancerContract extends RecipeContract {
     @Test
     void callsAreDividedByWeight() {
         Quorate client = open("a");
-        ServiceBalancer payments = client.watchService(NAME);
+        ServiceBalancer payments = ServiceBalancer.builder(NAME).start(client);
         registration(1, BRIEF).weight(300).start(client);
         registration(2, BRIEF).start(client);
         registration(3, BRIEF).weight(1).start(client);
@@ -64,7 +64,7 @@ abstract class BalancerContract extends RecipeContract {
 
     @Test
     void busyInstanceGetsFewerCalls() {
-        ServiceBalancer payments = open("caller").watchService(NAME);
+        ServiceBalancer payments = ServiceBalancer.builder(NAME).start(open("caller"));
         Session instances = crashable(1, 2);
         listed(payments, 1, 2);
         List<Pick> busy = new ArrayList<>();
@@ -101,7 +101,7 @@ abstract class BalancerContract extends RecipeContract {
         ServiceRegistration replacement = registration(4, BRIEF).zone("b").start(client);
         eventually(() -> ports(payments).size() == 4, "all are listed");
         assertThat(picked(payments, 50)).containsOnlyKeys(4);
-        CompletableFuture<Void> unused = near.closeAsync();
+        near.closeAsync();
         await(replacement.closeAsync());
 
         eventually(() -> payments.view().size() == 2, "the zone has no instance");
@@ -111,8 +111,8 @@ abstract class BalancerContract extends RecipeContract {
     @Test
     void keyMovesOnlyIfItsInstanceLeaves() {
         Quorate client = open("caller");
-        ServiceBalancer payments = client.watchService(NAME);
-        ServiceBalancer other = client.watchService(NAME);
+        ServiceBalancer payments = ServiceBalancer.builder(NAME).start(client);
+        ServiceBalancer other = ServiceBalancer.builder(NAME).start(client);
         Session leaving = crashable(1);
         Session staying = crashable(2, 3, 4);
         listed(payments, 1, 2, 3, 4);

@@ -52,7 +52,7 @@ abstract class DeploymentContract extends BalancerContract {
 
     @Test
     void instanceWithoutDrainTimeIsNotKept() {
-        ServiceBalancer payments = open("caller").watchService(NAME);
+        ServiceBalancer payments = ServiceBalancer.builder(NAME).start(open("caller"));
         for (int port = 1; port <= 4; port++) {
             Quorate client = open("a");
             ServiceRegistration only = registration(port, AT_ONCE).start(client);
@@ -69,7 +69,7 @@ abstract class DeploymentContract extends BalancerContract {
     void callerThatMissedTheDrainKeepsNoInstance() {
         fixture().require(FaultKind.CUT);
         Quorate caller = open("caller");
-        ServiceBalancer payments = caller.watchService(NAME);
+        ServiceBalancer payments = ServiceBalancer.builder(NAME).start(caller);
         Quorate leaving = open("a");
         registration(1, BRIEF).start(leaving);
         listed(payments, 1);
@@ -89,14 +89,14 @@ abstract class DeploymentContract extends BalancerContract {
     @Tag("virtual-time")
     @Test
     void instanceWhoseDrainIsRefusedOnceIsNotKept() {
-        VirtualTime unused = virtualTime();
+        virtualTime();
         AtomicBoolean refuses = new AtomicBoolean();
         Backend backend = AlteredBackend.of(
                 fixture().backend(),
                 (operation, call) -> operation.equals("commit") && refuses.getAndSet(false)
                         ? CompletableFuture.failedFuture(new BackendUnavailableException("overloaded", null))
                         : call.get());
-        ServiceBalancer payments = open("caller").watchService(NAME);
+        ServiceBalancer payments = ServiceBalancer.builder(NAME).start(open("caller"));
         ServiceRegistration only = registration(1, AT_ONCE).start(open(backend, options("a")));
         listed(payments, 1);
         refuses.set(true);
@@ -111,7 +111,7 @@ abstract class DeploymentContract extends BalancerContract {
     @Test
     void closeBeforeTheFileDoesNotEndTheLastResort() {
         fixture().require(FaultKind.STOP_SERVICE);
-        VirtualTime unused = virtualTime();
+        virtualTime();
         Path file = directory.resolve("payments.last-good");
         ServiceBalancer.Builder withFile = ServiceBalancer.builder(NAME).lastGoodFile(file);
         Quorate earlier = open("caller");
@@ -134,7 +134,7 @@ abstract class DeploymentContract extends BalancerContract {
 
     @Test
     void earlierCloseDoesNotEndTheLastResort() {
-        ServiceBalancer payments = open("caller").watchService(NAME);
+        ServiceBalancer payments = ServiceBalancer.builder(NAME).start(open("caller"));
         Session cutOff = crashable(1);
         ServiceRegistration leaving = registration(2, AT_ONCE).start(open("a"));
         listed(payments, 1, 2);
@@ -149,7 +149,7 @@ abstract class DeploymentContract extends BalancerContract {
 
     @Test
     void crashedInstanceDoesNotReturnWhenOthersClose() {
-        ServiceBalancer payments = open("caller").watchService(NAME);
+        ServiceBalancer payments = ServiceBalancer.builder(NAME).start(open("caller"));
         Session crashed = crashable(1);
         ServiceRegistration last = registration(2, BRIEF).start(open("a"));
         listed(payments, 1, 2);
@@ -168,7 +168,7 @@ abstract class DeploymentContract extends BalancerContract {
         fixture().require(FaultKind.HANG);
         VirtualTime time = virtualTime();
         Quorate client = open("a", Duration.ofSeconds(30));
-        ServiceBalancer payments = open("caller").watchService(NAME);
+        ServiceBalancer payments = ServiceBalancer.builder(NAME).start(open("caller"));
         ServiceRegistration only = registration(1, AT_ONCE).start(client);
         listed(payments, 1);
         Session session = session(client);
@@ -178,7 +178,7 @@ abstract class DeploymentContract extends BalancerContract {
         time.advance(Duration.ofSeconds(3));
 
         assertThat(only.state()).isEqualTo(RecipeState.CLOSED);
-        assertThatThrownBy(() -> await(client.session())).hasMessageContaining("closed");
+        assertThatThrownBy(() -> await(client.context().session())).hasMessageContaining("closed");
         fixture().restore(session);
         await(closed);
     }
@@ -187,7 +187,7 @@ abstract class DeploymentContract extends BalancerContract {
 
     @Test
     void restartedInstanceHasOnlyItsNewWeight() {
-        ServiceBalancer payments = open("caller").watchService(NAME);
+        ServiceBalancer payments = ServiceBalancer.builder(NAME).start(open("caller"));
         Session crashed = crashable(1, 2);
 
         registration(1, BRIEF).weight(25).start(open("crashing"));
@@ -199,7 +199,7 @@ abstract class DeploymentContract extends BalancerContract {
 
     @Test
     void restartedInstanceInheritsNoFailures() {
-        ServiceBalancer payments = open("caller").watchService(NAME);
+        ServiceBalancer payments = ServiceBalancer.builder(NAME).start(open("caller"));
         Session crashed = crashable(1, 2);
         listed(payments, 1, 2);
         Pick hanging = pickOf(1, payments);
@@ -219,7 +219,7 @@ abstract class DeploymentContract extends BalancerContract {
 
     @Test
     void drainingEntryDoesNotHideItsSuccessor() {
-        ServiceBalancer payments = open("caller").watchService(NAME);
+        ServiceBalancer payments = ServiceBalancer.builder(NAME).start(open("caller"));
         Session killed = crashable();
         await(killed.enqueue(QUEUE, "m", Bytes.utf8(entry(1).replace("draining=false", "draining=true"))));
 
@@ -234,7 +234,7 @@ abstract class DeploymentContract extends BalancerContract {
 
     @Test
     void predecessorOfAClosedInstanceIsNotKept() {
-        ServiceBalancer payments = open("caller").watchService(NAME);
+        ServiceBalancer payments = ServiceBalancer.builder(NAME).start(open("caller"));
         Session crashed = crashable(1);
         ServiceRegistration restarted = registration(1, AT_ONCE).start(open("crashing"));
         listed(payments, 1, 1);
@@ -278,7 +278,7 @@ abstract class DeploymentContract extends BalancerContract {
     void vanishedInstanceStaysWhileTheBackendIsDown() {
         fixture().require(FaultKind.STOP_SERVICE);
         VirtualTime time = virtualTime();
-        ServiceBalancer payments = open("caller").watchService(NAME);
+        ServiceBalancer payments = ServiceBalancer.builder(NAME).start(open("caller"));
         Session cutOff = crashable(1);
         listed(payments, 1);
         await(cutOff.closeAsync());
@@ -298,7 +298,7 @@ abstract class DeploymentContract extends BalancerContract {
 
     @Test
     void faultOfTheCallerEjectsAtMostHalf() {
-        ServiceBalancer payments = open("caller").watchService(NAME);
+        ServiceBalancer payments = ServiceBalancer.builder(NAME).start(open("caller"));
         int[] ports = IntStream.rangeClosed(1, 10).toArray();
         Session instances = crashable(ports);
         listed(payments, ports);
@@ -320,7 +320,7 @@ abstract class DeploymentContract extends BalancerContract {
 
     @Test
     void limitOfEjectionsHoldsWhenInstancesLeave() {
-        ServiceBalancer payments = open("caller").watchService(NAME);
+        ServiceBalancer payments = ServiceBalancer.builder(NAME).start(open("caller"));
         Session staying = crashable(1, 2, 3, 4, 5);
         Session leaving = crashable(6, 7, 8);
         listed(payments, 1, 2, 3, 4, 5, 6, 7, 8);
@@ -355,7 +355,7 @@ abstract class DeploymentContract extends BalancerContract {
     @Test
     void hostWithUnderscoreIsCalled() {
         Quorate client = open("a");
-        ServiceBalancer payments = client.watchService(NAME);
+        ServiceBalancer payments = ServiceBalancer.builder(NAME).start(client);
 
         ServiceRegistration.builder(NAME, new Endpoint("shop_payments_1", 1))
                 .drainTime(BRIEF)
@@ -372,7 +372,7 @@ abstract class DeploymentContract extends BalancerContract {
     @Test
     void lastGoodFileOfAnotherReleaseIsUsed() throws IOException, NoSuchAlgorithmException {
         fixture().require(FaultKind.STOP_SERVICE);
-        VirtualTime unused = virtualTime();
+        virtualTime();
         String note = entry(1).substring("crashing\n".length());
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {

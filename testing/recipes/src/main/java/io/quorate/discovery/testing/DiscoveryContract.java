@@ -46,7 +46,7 @@ public abstract class DiscoveryContract extends DeploymentContract {
     @Test
     void balancerListsTheRegisteredInstances() {
         Quorate caller = open("caller");
-        ServiceBalancer payments = caller.watchService(NAME);
+        ServiceBalancer payments = ServiceBalancer.builder(NAME).start(caller);
         ServiceRegistration first = registration(1, BRIEF).zone("b").weight(7).start(open("a"));
         listed(payments, 1);
         ServiceRegistration second = ServiceRegistration.builder(NAME, new Endpoint("fd00::7", 2))
@@ -71,7 +71,7 @@ public abstract class DiscoveryContract extends DeploymentContract {
 
     @Test
     void lastDrainedInstanceIsRemoved() {
-        ServiceBalancer payments = open("caller").watchService(NAME);
+        ServiceBalancer payments = ServiceBalancer.builder(NAME).start(open("caller"));
         ServiceRegistration only = registration(1, NOTICEABLE).start(open("a"));
         listed(payments, 1);
 
@@ -94,7 +94,7 @@ public abstract class DiscoveryContract extends DeploymentContract {
     @Test
     void drainingInstanceFinishesItsCalls() {
         Quorate client = open("a");
-        ServiceBalancer payments = client.watchService(NAME);
+        ServiceBalancer payments = ServiceBalancer.builder(NAME).start(client);
         ServiceRegistration leaving = registration(1, BRIEF).start(client);
         registration(2, BRIEF).start(client);
         listed(payments, 1, 2);
@@ -117,7 +117,7 @@ public abstract class DiscoveryContract extends DeploymentContract {
     @Test
     void closingReturnsWhenTheDrainTimeIsOver() {
         assumeRealTime();
-        ServiceBalancer payments = open("caller").watchService(NAME);
+        ServiceBalancer payments = ServiceBalancer.builder(NAME).start(open("caller"));
         Quorate client = open("a");
         ServiceRegistration leaving = registration(1, NOTICEABLE).start(client);
         registration(2, NOTICEABLE).start(client);
@@ -137,7 +137,7 @@ public abstract class DiscoveryContract extends DeploymentContract {
     @Test
     void invalidEntryIsSkipped() {
         Quorate client = open("a");
-        ServiceBalancer payments = client.watchService(NAME);
+        ServiceBalancer payments = ServiceBalancer.builder(NAME).start(client);
         Session other = crashable(1);
         String valid = entry(1);
         List<String> invalid = List.of(
@@ -167,7 +167,7 @@ public abstract class DiscoveryContract extends DeploymentContract {
     @Test
     void restartedInstanceCountsOnce() {
         Quorate client = open("a");
-        ServiceBalancer payments = client.watchService(NAME);
+        ServiceBalancer payments = ServiceBalancer.builder(NAME).start(client);
         Session crashed = crashable(1, 2);
         registration(1, BRIEF).start(client);
 
@@ -185,7 +185,7 @@ public abstract class DiscoveryContract extends DeploymentContract {
     void backendOutageKeepsServiceList() {
         fixture().require(FaultKind.STOP_SERVICE);
         Quorate client = open("a");
-        ServiceBalancer payments = client.watchService(NAME);
+        ServiceBalancer payments = ServiceBalancer.builder(NAME).start(client);
         registration(1, BRIEF).start(client);
         registration(2, BRIEF).start(client);
         listed(payments, 1, 2);
@@ -262,7 +262,7 @@ public abstract class DiscoveryContract extends DeploymentContract {
 
     @Test
     void massExpiryKeepsInstancesAsLastResort() throws Exception {
-        ServiceBalancer payments = open("caller").watchService(NAME);
+        ServiceBalancer payments = ServiceBalancer.builder(NAME).start(open("caller"));
         Session cutOff = crashable(1, 2, 3);
         Session stable = crashable(4, 5);
         listed(payments, 1, 2, 3, 4, 5);
@@ -286,7 +286,7 @@ public abstract class DiscoveryContract extends DeploymentContract {
 
     @Test
     void deadInstancesAreEventuallyRemoved() {
-        ServiceBalancer payments = open("caller").watchService(NAME);
+        ServiceBalancer payments = ServiceBalancer.builder(NAME).start(open("caller"));
         Session killed = crashable(IntStream.rangeClosed(1, 9).toArray());
         Session alive = crashable(10);
         listed(payments, IntStream.rangeClosed(1, 10).toArray());
@@ -327,7 +327,7 @@ public abstract class DiscoveryContract extends DeploymentContract {
 
     @Test
     void fewInstancesThatVanishAreNotKept() {
-        ServiceBalancer payments = open("caller").watchService(NAME);
+        ServiceBalancer payments = ServiceBalancer.builder(NAME).start(open("caller"));
         Session killed = crashable(1, 2);
         Session alive = crashable(3, 4);
         listed(payments, 1, 2, 3, 4);
@@ -343,7 +343,7 @@ public abstract class DiscoveryContract extends DeploymentContract {
     @Test
     void connectionLossKeepsRegistration() {
         fixture().require(FaultKind.CUT);
-        ServiceBalancer payments = open("caller").watchService(NAME);
+        ServiceBalancer payments = ServiceBalancer.builder(NAME).start(open("caller"));
         Quorate client = open("a");
         registration(1, BRIEF).start(client);
         listed(payments, 1);
@@ -364,7 +364,7 @@ public abstract class DiscoveryContract extends DeploymentContract {
     @Test
     void instanceRegistersAgainAfterExpiryAndDeletion() {
         fixture().require(FaultKind.EXPIRE, FaultKind.DELETE_RAW);
-        ServiceBalancer payments = open("caller").watchService(NAME);
+        ServiceBalancer payments = ServiceBalancer.builder(NAME).start(open("caller"));
         Quorate client = open("a");
         registration(1, BRIEF).start(client);
         listed(payments, 1);
@@ -394,7 +394,7 @@ public abstract class DiscoveryContract extends DeploymentContract {
     @Test
     void closedBalancerMakesNoCalls() {
         Quorate client = open("caller");
-        ServiceBalancer payments = client.watchService(NAME);
+        ServiceBalancer payments = ServiceBalancer.builder(NAME).start(client);
         Session instances = crashable(1);
         listed(payments, 1);
         Pick last = payments.pick();
@@ -409,18 +409,20 @@ public abstract class DiscoveryContract extends DeploymentContract {
                 .hasMessageContaining("closed");
         assertThat(payments.callAsync(CompletableFuture::completedFuture)).isCompletedExceptionally();
         await(instances.closeAsync());
-        ServiceBalancer next = client.watchService(NAME);
+        ServiceBalancer next = ServiceBalancer.builder(NAME).start(client);
         await(client.closeAsync());
         assertThatThrownBy(next::pick).isInstanceOf(SessionClosedException.class);
         assertThat(next.callAsync(CompletableFuture::completedFuture)).isCompletedExceptionally();
-        assertThatThrownBy(() -> client.watchService(NAME)).isInstanceOf(SessionClosedException.class);
-        assertThatThrownBy(() -> client.registerService(NAME, endpoint(1))).isInstanceOf(SessionClosedException.class);
+        assertThatThrownBy(() -> ServiceBalancer.builder(NAME).start(client))
+                .isInstanceOf(SessionClosedException.class);
+        assertThatThrownBy(() -> ServiceRegistration.builder(NAME, endpoint(1)).start(client))
+                .isInstanceOf(SessionClosedException.class);
     }
 
     @Test
     void registrationThatIsClosedAtOnceLeavesNothing() {
         Quorate client = open("a");
-        ServiceBalancer payments = client.watchService(NAME);
+        ServiceBalancer payments = ServiceBalancer.builder(NAME).start(client);
         List<CompletableFuture<Void>> gone = new ArrayList<>();
         for (int i = 1; i <= 5; i++) {
             gone.add(registration(i, NOTICEABLE).start(client).closeAsync());

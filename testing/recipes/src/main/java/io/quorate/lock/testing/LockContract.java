@@ -395,7 +395,8 @@ public abstract class LockContract extends LockFaultContract {
     private CompletableFuture<?> incrementOnce(Quorate client, List<Long> tokens) {
         return client.lock(NAME).acquireAsync().thenCompose(lease -> {
             tokens.add(lease.token());
-            return client.session()
+            return client.context()
+                    .session()
                     .thenCompose(session -> session.get(DATA, Read.LATEST)
                             .thenCompose(found -> {
                                 Entry entry = found.orElseThrow();

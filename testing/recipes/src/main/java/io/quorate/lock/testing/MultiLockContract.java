@@ -108,7 +108,8 @@ public abstract class MultiLockContract extends RecipeContract {
                     violations.add(some + " beside " + held);
                 }
                 held.addAll(some);
-                return owner.session()
+                return owner.context()
+                        .session()
                         .thenCompose(session -> session.get(DATA, io.quorate.spi.Read.LATEST))
                         .whenComplete((done, failure) -> {
                             held.removeAll(some);

@@ -462,7 +462,8 @@ public abstract class ReadWriteLockContract extends RecipeContract {
     }
 
     private CompletableFuture<Integer> value(Quorate client) {
-        return client.session()
+        return client.context()
+                .session()
                 .thenCompose(session -> session.get(DATA, io.quorate.spi.Read.LATEST))
                 .thenApply(found -> Integer.parseInt(
                         found.orElseThrow().optionalValue().map(Bytes::utf8).orElseThrow()));
@@ -470,7 +471,8 @@ public abstract class ReadWriteLockContract extends RecipeContract {
 
     private CompletableFuture<?> increment(Quorate client, Guard guard) {
         return value(client)
-                .thenCompose(value -> client.session()
+                .thenCompose(value -> client.context()
+                        .session()
                         .thenCompose(session -> session.commit(Commit.builder()
                                 .guard(guard)
                                 .update(DATA, Bytes.utf8(String.valueOf(value + 1)))

@@ -106,7 +106,8 @@ public abstract class SemaphoreContract extends RecipeContract {
                     if (now > permits) {
                         violations.add(now + " permits of " + permits + " are held");
                     }
-                    return client.session()
+                    return client.context()
+                            .session()
                             .thenCompose(session -> session.get(DATA, io.quorate.spi.Read.LATEST))
                             .whenComplete((done, failure) -> {
                                 held.addAndGet(-weight);

@@ -61,7 +61,7 @@ public abstract class TaskDeliveryContract extends RecipeContract {
         await(dying.lock(NAME).acquireAsync());
         CompletableFuture<TaskLease> task = next.lock(NAME)
                 .acquireAsync()
-                .thenCompose(lock -> next.taskQueue(NAME).takeAsync());
+                .thenCompose(lock -> TaskQueue.builder(NAME).build(next).takeAsync());
 
         fixture().expire(session(dying));
 
@@ -75,7 +75,7 @@ public abstract class TaskDeliveryContract extends RecipeContract {
         allowBlockingCalls();
         Duration timeout = Duration.ofMillis(millis);
         Quorate producer = open("producer");
-        TaskQueue queue = open("consumer").taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(open("consumer"));
 
         for (int i = 0; i < 10; i++) {
             put(producer, "" + i);
@@ -139,7 +139,7 @@ public abstract class TaskDeliveryContract extends RecipeContract {
     void emptyQueueLeavesNothingWhenItsConsumersClose() {
         List<Quorate> consumers = List.of(open("a"), open("b"));
         for (Quorate consumer : consumers) {
-            await(consumer.taskQueue(NAME).putAsync(Bytes.of(new byte[2000])));
+            await(TaskQueue.builder(NAME).build(consumer).putAsync(Bytes.of(new byte[2000])));
             await(take(consumer).doneAsync());
         }
 
@@ -151,7 +151,7 @@ public abstract class TaskDeliveryContract extends RecipeContract {
     @Test
     void emptyQueueLeavesNothingWhenItsLastTaskIsDeleted() {
         Quorate client = open("a");
-        TaskQueue queue = client.taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(client);
         put(client, "1");
         put(client, "2");
 
@@ -174,10 +174,10 @@ public abstract class TaskDeliveryContract extends RecipeContract {
     }
 
     private void put(Quorate client, String payload) {
-        await(client.taskQueue(NAME).putAsync(Bytes.utf8(payload)));
+        await(TaskQueue.builder(NAME).build(client).putAsync(Bytes.utf8(payload)));
     }
 
     private TaskLease take(Quorate client) {
-        return await(client.taskQueue(NAME).takeAsync());
+        return await(TaskQueue.builder(NAME).build(client).takeAsync());
     }
 }

@@ -60,7 +60,7 @@ public abstract class TaskQueueContract extends RecipeContract {
 
     @Test
     void tasksAreTakenInTheOrderInWhichTheyWerePut() {
-        TaskQueue queue = open("a").taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(open("a"));
         for (int i = 0; i < 10; i++) {
             put(queue, "task " + i);
         }
@@ -77,7 +77,7 @@ public abstract class TaskQueueContract extends RecipeContract {
 
     @Test
     void payloadWithAnyBytesArrivesUnchanged() {
-        TaskQueue queue = open("a").taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(open("a"));
         byte[] all = new byte[TaskQueue.MAX_PAYLOAD_BYTES];
         for (int i = 0; i < all.length; i++) {
             all[i] = (byte) i;
@@ -104,8 +104,8 @@ public abstract class TaskQueueContract extends RecipeContract {
 
     @Test
     void waitingConsumerGetsTheNextTask() {
-        TaskQueue consumer = open("a").taskQueue(NAME);
-        TaskQueue producer = open("b").taskQueue(NAME);
+        TaskQueue consumer = TaskQueue.builder(NAME).build(open("a"));
+        TaskQueue producer = TaskQueue.builder(NAME).build(open("b"));
         for (int i = 0; i < 3; i++) {
             CompletableFuture<TaskLease> next = consumer.takeAsync();
             put(producer, "task " + i);
@@ -117,10 +117,10 @@ public abstract class TaskQueueContract extends RecipeContract {
 
     @Test
     void eachTaskGoesToOneOfSeveralConsumers() {
-        TaskQueue producer = open("producer").taskQueue(NAME);
+        TaskQueue producer = TaskQueue.builder(NAME).build(open("producer"));
         List<String> done = new CopyOnWriteArrayList<>();
         for (String owner : List.of("a", "b", "c")) {
-            TaskQueue queue = open(owner).taskQueue(NAME);
+            TaskQueue queue = TaskQueue.builder(NAME).build(open(owner));
             keepWorking(queue, done);
             keepWorking(queue, done);
         }
@@ -136,7 +136,7 @@ public abstract class TaskQueueContract extends RecipeContract {
     }
 
     private static void keepWorking(TaskQueue queue, List<String> done) {
-        CompletableFuture<?> unused = queue.takeAsync()
+        queue.takeAsync()
                 .thenCompose(task -> task.doneAsync().thenRun(() -> {
                     assertThat(task.deliveries()).isEqualTo(1);
                     done.add(task.payload().utf8());
@@ -147,7 +147,7 @@ public abstract class TaskQueueContract extends RecipeContract {
     @Test
     void resultIsStoredTogetherWithTheRemoval() {
         Quorate client = open("a");
-        TaskQueue queue = client.taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(client);
         put(queue, "42");
         TaskLease task = take(queue);
         Commit bad = Commit.builder()
@@ -178,7 +178,7 @@ public abstract class TaskQueueContract extends RecipeContract {
 
     @Test
     void taskThatIsReturnedIsDeliveredAgain() {
-        TaskQueue queue = open("a").taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(open("a"));
         put(queue, "1");
         put(queue, "2");
         TaskLease first = take(queue);
@@ -236,8 +236,8 @@ public abstract class TaskQueueContract extends RecipeContract {
 
     @Test
     void callerThatGivesUpTakesNoTask() {
-        TaskQueue a = open("a").taskQueue(NAME);
-        TaskQueue b = open("b").taskQueue(NAME);
+        TaskQueue a = TaskQueue.builder(NAME).build(open("a"));
+        TaskQueue b = TaskQueue.builder(NAME).build(open("b"));
         for (int i = 0; i < 5; i++) {
             CompletableFuture<TaskLease> impatient = a.takeAsync();
             CompletableFuture<Void> put = b.putAsync(Bytes.utf8("task"));
@@ -287,7 +287,7 @@ public abstract class TaskQueueContract extends RecipeContract {
 
     @Test
     void tooLargePayloadIsRefusedBeforeAnythingIsSent() {
-        TaskQueue queue = open("a").taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(open("a"));
 
         assertThatThrownBy(() -> queue.putAsync(Bytes.of(new byte[TaskQueue.MAX_PAYLOAD_BYTES + 1])))
                 .isInstanceOf(TooLargeException.class)
@@ -302,9 +302,9 @@ public abstract class TaskQueueContract extends RecipeContract {
     void taskIsRedeliveredAfterCrash() {
         fixture().require(FaultKind.EXPIRE);
         Quorate dying = open("a");
-        TaskQueue b = open("b").taskQueue(NAME);
+        TaskQueue b = TaskQueue.builder(NAME).build(open("b"));
         put(b, "42");
-        TaskLease old = take(dying.taskQueue(NAME));
+        TaskLease old = take(TaskQueue.builder(NAME).build(dying));
         List<Lease.LossCause> causes = new CopyOnWriteArrayList<>();
         old.onLost(causes::add);
         CompletableFuture<TaskLease> next = b.takeAsync();
@@ -332,9 +332,9 @@ public abstract class TaskQueueContract extends RecipeContract {
         Assumptions.assumeTrue(fixture().virtualTime().isPresent(), "needs virtual time");
         fixture().require(FaultKind.HANG);
         Quorate client = open("a");
-        TaskQueue b = open("b").taskQueue(NAME);
+        TaskQueue b = TaskQueue.builder(NAME).build(open("b"));
         put(b, "42");
-        TaskLease old = take(client.taskQueue(NAME));
+        TaskLease old = take(TaskQueue.builder(NAME).build(client));
         Session session = session(client);
         CompletableFuture<Boolean> heldByBoth = b.takeAsync().thenApply(task -> old.isHeld() && task.isHeld());
 
@@ -349,7 +349,7 @@ public abstract class TaskQueueContract extends RecipeContract {
     void connectionLossKeepsTheTask() {
         fixture().require(FaultKind.CUT);
         Quorate client = open("a");
-        TaskQueue queue = client.taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(client);
         put(queue, "42");
         TaskLease task = take(queue);
         Session session = session(client);
@@ -372,7 +372,7 @@ public abstract class TaskQueueContract extends RecipeContract {
         Quorate client = openWithFirst("watch(SUBTREE)", reading -> {
             throw new BackendUnavailableException("the first read fails", null);
         });
-        TaskQueue queue = client.taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(client);
         put(queue, "42");
 
         await(take(queue).doneAsync());
@@ -385,7 +385,7 @@ public abstract class TaskQueueContract extends RecipeContract {
     void consumerWhoseFirstAttemptFailsGetsTheTask() {
         Quorate client = open("b");
         Session session = session(client);
-        TaskQueue queue = client.taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(client);
         List<Function<Supplier<Object>, CompletableFuture<?>>> attempts = List.of(
                 taking -> ((CompletableFuture<?>) taking.get()).thenCompose(done -> unknown()),
                 taking -> unknown(),
@@ -393,7 +393,7 @@ public abstract class TaskQueueContract extends RecipeContract {
         for (Function<Supplier<Object>, CompletableFuture<?>> attempt : attempts) {
             Quorate consumer = openWithFirst("commit", attempt);
             put(queue, "42");
-            TaskLease task = take(consumer.taskQueue(NAME));
+            TaskLease task = take(TaskQueue.builder(NAME).build(consumer));
             assertThat(task.deliveries()).isEqualTo(1);
             await(task.doneAsync());
             await(consumer.closeAsync());
@@ -405,7 +405,7 @@ public abstract class TaskQueueContract extends RecipeContract {
     void putThatMayHaveHappenedIsNotRepeated() {
         Quorate client = openWithFirst(
                 "commit", putting -> ((CompletableFuture<?>) putting.get()).thenCompose(done -> unknown()));
-        TaskQueue queue = client.taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(client);
 
         assertThatThrownBy(() -> put(queue, "42")).isInstanceOf(OutcomeUnknownException.class);
 
@@ -440,7 +440,7 @@ public abstract class TaskQueueContract extends RecipeContract {
     void putWhoseReplyWasLostAddsOneTask() {
         fixture().require(FaultKind.LOSE_REPLY);
         Quorate client = open("a");
-        TaskQueue queue = client.taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(client);
         put(queue, "1");
         fixture().loseNextReply(session(client));
 
@@ -455,7 +455,7 @@ public abstract class TaskQueueContract extends RecipeContract {
     void resultWhoseReplyWasLostIsStoredOnce() {
         fixture().require(FaultKind.LOSE_REPLY);
         Quorate client = open("a");
-        TaskQueue queue = client.taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(client);
         put(queue, "42");
         TaskLease task = take(queue);
         fixture().loseNextReply(session(client));
@@ -469,8 +469,8 @@ public abstract class TaskQueueContract extends RecipeContract {
     @Test
     void queueSurvivesTheDeathOfTheServicesLeader() {
         fixture().require(FaultKind.KILL_LEADER);
-        TaskQueue a = open("a").taskQueue(NAME);
-        TaskQueue b = open("b").taskQueue(NAME);
+        TaskQueue a = TaskQueue.builder(NAME).build(open("a"));
+        TaskQueue b = TaskQueue.builder(NAME).build(open("b"));
         CompletableFuture<TaskLease> next = a.takeAsync();
 
         fixture().killLeader();
@@ -502,7 +502,7 @@ public abstract class TaskQueueContract extends RecipeContract {
     @Test
     void queueThatAnOperatorDeletedTakesNewTasks() {
         fixture().require(FaultKind.DELETE_RAW);
-        TaskQueue queue = open("a").taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(open("a"));
         put(queue, "old");
         TaskLease old = take(queue);
         CompletableFuture<TaskLease> next = queue.takeAsync();
@@ -523,8 +523,8 @@ public abstract class TaskQueueContract extends RecipeContract {
     @Test
     void closingTheClientReturnsItsTasks() {
         Quorate client = open("a");
-        TaskQueue a = client.taskQueue(NAME);
-        TaskQueue b = open("b").taskQueue(NAME);
+        TaskQueue a = TaskQueue.builder(NAME).build(client);
+        TaskQueue b = TaskQueue.builder(NAME).build(open("b"));
         put(b, "42");
         TaskLease task = take(a);
         CompletableFuture<TaskLease> waiting = a.takeAsync();
@@ -544,7 +544,7 @@ public abstract class TaskQueueContract extends RecipeContract {
         fixture().require(FaultKind.EXPIRE);
         assumeRealTime();
         Quorate client = open("a");
-        TaskQueue queue = client.taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(client);
         put(queue, "1");
         put(queue, "2");
         CompletableFuture<Void> second = new CompletableFuture<>();
@@ -563,7 +563,7 @@ public abstract class TaskQueueContract extends RecipeContract {
     @Test
     void blockingMethodsDoTheSame() throws Exception {
         allowBlockingCalls();
-        TaskQueue queue = open("a").taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(open("a"));
         assertThat(queue.poll(Duration.ofMillis(1))).isEmpty();
         assertThatThrownBy(() -> queue.take(Duration.ofMillis(1)))
                 .isInstanceOf(TimeoutExceededException.class)

@@ -150,16 +150,16 @@ public abstract class CallbackExecutorContract extends RecipeContract {
     void taskThatDoesNotReachItsConsumerReturnsToTheQueue() {
         HostileExecutor executor = newExecutor("a");
         Quorate a = open("a", options -> options.callbackExecutor(executor));
-        TaskQueue queue = open("b").taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(open("b"));
         await(queue.putAsync(Bytes.utf8("task")));
 
         executor.refuse(UserFailure.EXCEPTION);
-        CompletableFuture<?> refused = a.taskQueue(NAME).takeAsync();
+        CompletableFuture<?> refused = TaskQueue.builder(NAME).build(a).takeAsync();
         assertThatThrownBy(() -> await(refused)).isInstanceOf(BackendUnavailableException.class);
         eventually(() -> await(queue.viewAsync()).waiting().size() == 1, "the task is back");
         executor.behave();
         executor.drop();
-        CompletableFuture<?> dropped = a.taskQueue(NAME).takeAsync();
+        CompletableFuture<?> dropped = TaskQueue.builder(NAME).build(a).takeAsync();
         eventually(() -> await(queue.viewAsync()).taken().size() == 1, "a has it, but its future does not complete");
         assertThat(dropped).isNotDone();
         dropped.cancel(false);

@@ -10,6 +10,8 @@ import io.quorate.Quorate;
 import io.quorate.SessionId;
 import io.quorate.Watcher;
 import io.quorate.barrier.Arrival;
+import io.quorate.barrier.DistributedBarrier;
+import io.quorate.barrier.DistributedCountDownLatch;
 import io.quorate.breaker.CircuitBreaker.ManualOverride;
 import io.quorate.config.ConfigCodec;
 import io.quorate.config.ConfigPublisher;
@@ -26,6 +28,7 @@ import io.quorate.job.ScheduledJob;
 import io.quorate.lease.Contender;
 import io.quorate.lease.LockLease;
 import io.quorate.lease.QueueView;
+import io.quorate.queue.TaskQueue;
 import io.quorate.shard.Shard;
 import io.quorate.shard.ShardMap;
 import io.quorate.shard.ShardOwner;
@@ -75,9 +78,10 @@ public abstract class CatalogContract extends RecipeContract {
         ServiceRegistration.builder("shop/service", new Endpoint("localhost", 1))
                 .drainTime(Duration.ZERO)
                 .start(client);
-        CompletableFuture<Arrival> arrival = client.barrier("shop/barrier", 2).enterAsync(LONG);
-        await(client.taskQueue("shop/task_queue").putAsync(Bytes.EMPTY));
-        await(client.countDownLatch("shop/latch", 2).countDownAsync("part"));
+        CompletableFuture<Arrival> arrival =
+                DistributedBarrier.of(client, "shop/barrier", 2).enterAsync(LONG);
+        await(TaskQueue.builder("shop/task_queue").build(client).putAsync(Bytes.EMPTY));
+        await(DistributedCountDownLatch.of(client, "shop/latch", 2).countDownAsync("part"));
         await(client.atomicLong("shop/atomic_long").addAndGetAsync(1));
         await(client.atomicValue("shop/atomic_value", ValueCodec.text(), "").updateAndGetAsync(value -> "x"));
         await(client.idGenerator("shop/id_generator").nextAsync());

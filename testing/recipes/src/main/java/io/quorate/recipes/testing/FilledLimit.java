@@ -22,7 +22,7 @@ public enum FilledLimit implements Limit {
     WATCHES {
         @Override
         public Subscription reach(BackendFixture fixture, Quorate client, int room) {
-            Session session = fixture.await(client.session());
+            Session session = fixture.await(client.context().session());
             List<Subscription> watches = untilRefused(i -> session.watch(FILLER, Watch.Scope.ENTRY, batch -> {}));
             return () -> watches.forEach(Subscription::close);
         }
@@ -70,7 +70,7 @@ public enum FilledLimit implements Limit {
      * anything.
      */
     private static Subscription fill(BackendFixture fixture, Quorate client, boolean owned, List<Shape> shapes) {
-        Session session = fixture.await(client.session());
+        Session session = fixture.await(client.context().session());
         List<Key> keys = new ArrayList<>();
         for (Shape shape : shapes) {
             Bytes value = Bytes.of(new byte[shape.valueBytes()]);

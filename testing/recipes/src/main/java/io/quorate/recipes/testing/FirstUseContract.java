@@ -62,8 +62,8 @@ public abstract class FirstUseContract extends RecipeContract {
     @Test
     void ticketsOfANewQueueAreInOneOrder() {
         inEachRound(round -> "/new/" + round + "/a/b", path -> {
-            List<Ticket> tickets =
-                    atOnce(client -> client.session().thenCompose(session -> session.enqueue(Key.of(path), "x", null)));
+            List<Ticket> tickets = atOnce(client ->
+                    client.context().session().thenCompose(session -> session.enqueue(Key.of(path), "x", null)));
             assertThat(tickets).extracting(Ticket::revision).doesNotHaveDuplicates();
             assertThat(tickets).extracting(ticket -> ticket.ahead().size()).containsExactlyInAnyOrder(0, 1, 2, 3);
         });

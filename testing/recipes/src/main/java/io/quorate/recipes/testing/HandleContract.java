@@ -16,10 +16,13 @@ import io.quorate.Subscription;
 import io.quorate.TimeoutExceededException;
 import io.quorate.Watcher;
 import io.quorate.barrier.Arrival;
+import io.quorate.barrier.DistributedBarrier;
+import io.quorate.barrier.DistributedCountDownLatch;
 import io.quorate.barrier.RoundBrokenException;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.discovery.ServiceBalancer;
 import io.quorate.lease.Lease;
+import io.quorate.queue.TaskQueue;
 import io.quorate.recipe.Projection;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.recipe.RecipeHandle;
@@ -298,8 +301,9 @@ public abstract class HandleContract extends RecipeContract {
 
     @Test
     final void closeOfAnArrivalIsNoSuccess() {
-        CompletableFuture<Arrival> failing = open("failing").barrier(NAME, 2).enterAsync(LONG);
-        Arrival working = await(open("working").barrier(NAME, 2).enterAsync(LONG));
+        CompletableFuture<Arrival> failing =
+                DistributedBarrier.of(open("failing"), NAME, 2).enterAsync(LONG);
+        Arrival working = await(DistributedBarrier.of(open("working"), NAME, 2).enterAsync(LONG));
 
         await(failing).close();
 
@@ -318,9 +322,9 @@ public abstract class HandleContract extends RecipeContract {
             await(client.semaphore(NAME).acquireAsync()).close();
             await(client.atomicLong(NAME).addAndGetAsync(1));
             await(client.idGenerator(NAME).nextAsync());
-            await(client.taskQueue(NAME).putAsync(Bytes.EMPTY));
-            await(await(client.taskQueue(NAME).takeAsync()).doneAsync());
-            await(client.countDownLatch(NAME, 1).countDownAsync("part"));
+            await(TaskQueue.builder(NAME).build(client).putAsync(Bytes.EMPTY));
+            await(await(TaskQueue.builder(NAME).build(client).takeAsync()).doneAsync());
+            await(DistributedCountDownLatch.of(client, NAME, 1).countDownAsync("part"));
             assertThatThrownBy(() -> client.joinGroup(NAME, Bytes.EMPTY)).isInstanceOf(SessionClosedException.class);
         } finally {
             task.complete(true);

@@ -153,7 +153,10 @@ final class HandleTable {
                 row(ShardOwner.class, setup -> owner().build(setup.client()))
                         .reads("shards", "shard", "failures", "forcedHandOvers"),
                 leadership(Shard.class, setup -> shard(setup.client(), setup)).reads("index"),
-                watcher("shards", setup -> setup.client().watchShards(NAME), setup -> shard(setup.other(), setup)));
+                watcher(
+                        "shards",
+                        setup -> ShardOwner.watch(setup.client(), NAME),
+                        setup -> shard(setup.other(), setup)));
     }
 
     private static List<Handle<?>> groups() {
@@ -169,21 +172,22 @@ final class HandleTable {
                 watcher(
                                 row(
                                         ServiceBalancer.class,
-                                        setup -> setup.client().watchService(NAME)),
+                                        setup -> ServiceBalancer.builder(NAME).start(setup.client())),
                                 setup -> registration().start(setup.other()))
                         .reads("view"));
     }
 
     private static List<Handle<?>> queuesAndBarriers() {
         return List.of(
-                row(TaskQueue.class, setup -> setup.client().taskQueue(NAME)).timesOut((queue, setup) -> {
-                    assertThat(queue.poll(BRIEFLY)).isEmpty();
-                    queue.take(BRIEFLY);
-                }),
+                row(TaskQueue.class, setup -> TaskQueue.builder(NAME).build(setup.client()))
+                        .timesOut((queue, setup) -> {
+                            assertThat(queue.poll(BRIEFLY)).isEmpty();
+                            queue.take(BRIEFLY);
+                        }),
                 lease(TaskLease.class, HandleTable::task)
                         .reads("payload", "deliveries", "release", "releaseAsync")
                         .failsWith(OwnershipLostException.class, "done", "doneAsync"),
-                row(DistributedBarrier.class, setup -> setup.client().barrier(NAME, 2))
+                row(DistributedBarrier.class, setup -> DistributedBarrier.of(setup.client(), NAME, 2))
                         .timesOut((barrier, setup) -> barrier.enter(BRIEFLY)),
                 row(Arrival.class, HandleTable::arrival)
                         .reads("isBroken", "onBroken")
@@ -191,7 +195,7 @@ final class HandleTable {
                                 Arrival::onBroken,
                                 (arrival, setup) -> setup.await(setup.other().closeAsync()))
                         .timesOut((arrival, setup) -> arrival.leave(BRIEFLY)),
-                row(DistributedCountDownLatch.class, setup -> setup.client().countDownLatch(NAME, 2))
+                row(DistributedCountDownLatch.class, setup -> DistributedCountDownLatch.of(setup.client(), NAME, 2))
                         .timesOut((latch, setup) -> latch.await(BRIEFLY)));
     }
 
@@ -381,14 +385,15 @@ final class HandleTable {
     }
 
     private static TaskLease task(Setup setup) {
-        TaskQueue queue = setup.client().taskQueue(NAME);
+        TaskQueue queue = TaskQueue.builder(NAME).build(setup.client());
         setup.await(queue.putAsync(Bytes.EMPTY));
         return setup.await(queue.takeAsync());
     }
 
     private static Arrival arrival(Setup setup) {
-        CompletableFuture<Arrival> other = setup.other().barrier(NAME, 2).enterAsync(LONG);
-        Arrival own = setup.await(setup.client().barrier(NAME, 2).enterAsync(LONG));
+        CompletableFuture<Arrival> other =
+                DistributedBarrier.of(setup.other(), NAME, 2).enterAsync(LONG);
+        Arrival own = setup.await(DistributedBarrier.of(setup.client(), NAME, 2).enterAsync(LONG));
         setup.await(other);
         return own;
     }

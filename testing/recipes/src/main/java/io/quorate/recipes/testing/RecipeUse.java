@@ -5,6 +5,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.quorate.Bytes;
 import io.quorate.Quorate;
 import io.quorate.Watcher;
+import io.quorate.barrier.DistributedBarrier;
+import io.quorate.barrier.DistributedCountDownLatch;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.config.ConfigUpdate;
 import io.quorate.config.ConfigWatcher;
@@ -20,6 +22,7 @@ import io.quorate.lease.Acquirable;
 import io.quorate.lease.AsyncLeaseTask;
 import io.quorate.lease.LockLease;
 import io.quorate.lock.DistributedSemaphore;
+import io.quorate.queue.TaskQueue;
 import io.quorate.shard.Shard;
 import io.quorate.shard.ShardOwner;
 import io.quorate.value.ValueCodec;
@@ -272,7 +275,7 @@ record RecipeUse(String label, Promise promise, Rival rival, Call call) {
         ServiceRegistration registration = ServiceRegistration.builder(name, new Endpoint("localhost", 80))
                 .drainTime(Duration.ZERO)
                 .start(client);
-        ServiceBalancer balancer = client.watchService(name);
+        ServiceBalancer balancer = ServiceBalancer.builder(name).start(client);
         return closing(await(balancer, service -> !service.instances().isEmpty()), registration::closeAsync);
     }
 
@@ -280,11 +283,14 @@ record RecipeUse(String label, Promise promise, Rival rival, Call call) {
 
     /** Puts a task whose payload has an entry of its own. */
     static CompletableFuture<Void> put(Quorate client, String name) {
-        return client.taskQueue(name).putAsync(Bytes.of(new byte[2000]));
+        return TaskQueue.builder(name).build(client).putAsync(Bytes.of(new byte[2000]));
     }
 
     private static CompletableFuture<Void> take(Quorate client, String name) {
-        return client.taskQueue(name).takeAsync().thenCompose(task -> closing(task.doneAsync(), task::closeAsync));
+        return TaskQueue.builder(name)
+                .build(client)
+                .takeAsync()
+                .thenCompose(task -> closing(task.doneAsync(), task::closeAsync));
     }
 
     private static CompletableFuture<Runnable> meetLater(Quorate rival, String name) {
@@ -292,13 +298,16 @@ record RecipeUse(String label, Promise promise, Rival rival, Call call) {
     }
 
     private static CompletableFuture<Void> meet(Quorate client, String name) {
-        return client.barrier(name, 2).enterAsync(PATIENTLY).thenCompose(arrival -> arrival.leaveAsync(PATIENTLY));
+        return DistributedBarrier.of(client, name, 2)
+                .enterAsync(PATIENTLY)
+                .thenCompose(arrival -> arrival.leaveAsync(PATIENTLY));
     }
 
     private static CompletableFuture<Void> countDown(Quorate client, String name) {
-        return client.countDownLatch(name, 1)
+        return DistributedCountDownLatch.of(client, name, 1)
                 .countDownAsync("part")
-                .thenCompose(counted -> client.countDownLatch(name, 1).awaitAsync());
+                .thenCompose(
+                        counted -> DistributedCountDownLatch.of(client, name, 1).awaitAsync());
     }
 
     private static CompletableFuture<String> appendToValue(Quorate client, String name) {

@@ -303,7 +303,7 @@ public abstract class ShardContract extends ShardScenario {
     @Test
     void serviceThatWasDownIsServedAgain() {
         fixture().require(FaultKind.STOP_SERVICE);
-        Watcher<ShardMap> map = open("caller").watchShards(NAME);
+        Watcher<ShardMap> map = ShardOwner.watch(open("caller"), NAME);
         started("a");
         serves("a", SHARDS);
         eventually(() -> isComplete(map), "the map has all owners");
@@ -400,7 +400,7 @@ public abstract class ShardContract extends ShardScenario {
 
     @Test
     void callerFindsTheOwnerOfAKey() {
-        Watcher<ShardMap> carts = open("caller").watchShards(NAME);
+        Watcher<ShardMap> carts = ShardOwner.watch(open("caller"), NAME);
         assertThat(await(carts.awaitAsync(map -> true)).ownerOf("customer-42")).isEmpty();
         assertThatThrownBy(() -> carts.current().shardOf("customer-42")).isInstanceOf(IllegalStateException.class);
         ShardOwner a = started("a");
@@ -479,7 +479,8 @@ public abstract class ShardContract extends ShardScenario {
         assertThatThrownBy(
                         () -> ShardOwner.builder("a//b", SHARDS).asyncTask(task).build(client))
                 .isInstanceOf(InvalidKeyException.class);
-        assertThatThrownBy(() -> client.watchShards("x/".repeat(28) + "x")).isInstanceOf(InvalidKeyException.class);
+        assertThatThrownBy(() -> ShardOwner.watch(client, "x/".repeat(28) + "x"))
+                .isInstanceOf(InvalidKeyException.class);
         ShardOwner.Builder builder = ShardOwner.builder(NAME, SHARDS);
         assertThatThrownBy(() -> builder.weight(0)).hasMessageContaining("weight");
         assertThatThrownBy(() -> builder.weight(1_001)).hasMessageContaining("weight");
@@ -527,14 +528,16 @@ public abstract class ShardContract extends ShardScenario {
         assumeRealTime();
         CountDownLatch begun = new CountDownLatch(3);
         List<Boolean> heldInTheEnd = new java.util.concurrent.CopyOnWriteArrayList<>();
-        ShardOwner owner = open("a").shardOwner(NAME, 3, shard -> {
-            begun.countDown();
-            try {
-                new CountDownLatch(1).await();
-            } finally {
-                heldInTheEnd.add(shard.isHeld());
-            }
-        });
+        ShardOwner owner = ShardOwner.builder(NAME, 3)
+                .task(shard -> {
+                    begun.countDown();
+                    try {
+                        new CountDownLatch(1).await();
+                    } finally {
+                        heldInTheEnd.add(shard.isHeld());
+                    }
+                })
+                .build(open("a"));
         owner.start();
         eventually(() -> begun.getCount() == 0, "all shards are served");
 

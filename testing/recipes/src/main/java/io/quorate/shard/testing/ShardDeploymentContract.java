@@ -246,7 +246,7 @@ public abstract class ShardDeploymentContract extends ShardScenario {
         await(instance("a").owner().closeAsync());
         pass(Duration.ofMinutes(1));
         AtomicInteger plans = new AtomicInteger();
-        var unused = open("operator").watch(ROOT.child("plan")).onChange(change -> plans.incrementAndGet());
+        open("operator").watch(ROOT.child("plan")).onChange(change -> plans.incrementAndGet());
 
         pass(Duration.ofMinutes(10));
 
@@ -277,7 +277,7 @@ public abstract class ShardDeploymentContract extends ShardScenario {
     void releaseWithAnotherNumberTakesOverAfterTheLastOldOne() {
         assumeVirtualTime();
         startThree(WITH_GRACE);
-        Watcher<ShardMap> map = open("caller").watchShards(NAME);
+        Watcher<ShardMap> map = ShardOwner.watch(open("caller"), NAME);
 
         for (String name : List.of("a", "b", "c")) {
             await(instance(name).owner().closeAsync());

@@ -235,7 +235,7 @@ public abstract class ShardFailureContract extends ShardScenario {
     private Service evict(int shard) {
         Service victim = latest(shard);
         Quorate operator = open("operator");
-        ShardMap map = await(operator.watchShards(NAME)
+        ShardMap map = await(ShardOwner.watch(operator, NAME)
                 .awaitAsync(each -> each.size() == SHARDS
                         && each.owners()
                                 .get(shard)

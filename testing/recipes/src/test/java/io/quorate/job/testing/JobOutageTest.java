@@ -14,6 +14,7 @@ import io.quorate.spi.Session;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.testing.BackendFixture;
 import io.quorate.spi.testing.ModelFixture;
+import io.quorate.support.Gate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Scheduled jobs during outages and hangs that outlast a session, in virtual time. */
 @ParameterizedClass
 @MethodSource("io.quorate.support.Seeds#ofContracts")
+@Gate
 final class JobOutageTest extends JobContract {
 
     private final long seed;
@@ -131,7 +133,7 @@ final class JobOutageTest extends JobContract {
         clock.set(minute(60));
         pass(2);
 
-        var unused = job.closeAsync();
+        job.closeAsync();
         pass(5);
         fixture().startService();
         start("b", EACH_HOUR, log.brief("b"));
@@ -310,7 +312,7 @@ final class JobOutageTest extends JobContract {
         eventually(() -> session.state() != SessionState.CONNECTED, "the reply is lost");
         fixture().cut(session);
 
-        var unused = job.closeAsync();
+        job.closeAsync();
         pass(5);
         fixture().restore(session);
         start("b", EACH_HOUR, log.brief("b"));

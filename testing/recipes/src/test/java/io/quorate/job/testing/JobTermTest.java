@@ -379,7 +379,7 @@ final class JobTermTest extends JobContract {
         settle(builder, client);
         advanceToRun(minute(1));
 
-        var unused = client.closeAsync();
+        client.closeAsync();
         passMillis(150);
         assertThat(log.last().stopped).isFalse();
         assertThatThrownBy(() -> builder.build(client)).isInstanceOf(SessionClosedException.class);
@@ -418,7 +418,7 @@ final class JobTermTest extends JobContract {
     }
 
     private CompletableFuture<?> failure(JobRun run) {
-        var unused = log.brief("a").run(run);
+        log.brief("a").run(run);
         return CompletableFuture.failedFuture(new IllegalStateException("the database is down"));
     }
 

@@ -72,7 +72,19 @@ final class SteeredHost implements RecipeHost {
     }
 
     private CompletableFuture<?> call(Supplier<CompletableFuture<?>> call) {
-        return faults.isEmpty() ? call.get() : faults.remove().apply(call);
+        return faults.isEmpty() || !isDecisionOfATerm()
+                ? call.get()
+                : faults.remove().apply(call);
+    }
+
+    /** The job makes these calls itself, and all others through the package {@code recipe}. */
+    private static boolean isDecisionOfATerm() {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.map(StackWalker.StackFrame::getClassName)
+                        .filter(name -> name.matches("io\\.quorate\\.(job|recipe)\\.[^.]*"))
+                        .findFirst())
+                .orElseThrow()
+                .startsWith("io.quorate.job.");
     }
 
     private Subscription schedule(Duration delay, Runnable task) {

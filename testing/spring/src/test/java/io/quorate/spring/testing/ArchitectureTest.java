@@ -8,6 +8,26 @@ final class ArchitectureTest extends ArchitectureContract implements PublicTextC
 
     @Override
     protected Set<String> allowedPackages() {
-        return Set.of("io.quorate", "io.quorate.barrier", "io.quorate.breaker", "io.quorate.config", "io.quorate.discovery", "io.quorate.embedded", "io.quorate.embedded.testing", "io.quorate.group", "io.quorate.internal", "io.quorate.job", "io.quorate.leader", "io.quorate.lock", "io.quorate.recipe", "io.quorate.shard", "io.quorate.spi", "io.quorate.spring.testing", "org.jspecify.annotations", "org.junit.jupiter.api.extension", "org.slf4j", "org.springframework..");
+        return Set.of(
+                "io.quorate",
+                "io.quorate.barrier",
+                "io.quorate.breaker",
+                "io.quorate.config",
+                "io.quorate.discovery",
+                "io.quorate.embedded",
+                "io.quorate.embedded.testing",
+                "io.quorate.group",
+                "io.quorate.internal",
+                "io.quorate.job",
+                "io.quorate.leader",
+                "io.quorate.lock",
+                "io.quorate.recipe",
+                "io.quorate.shard",
+                "io.quorate.spi",
+                "io.quorate.spring.testing",
+                "org.jspecify.annotations",
+                "org.junit.jupiter.api.extension",
+                "org.slf4j",
+                "org.springframework..");
     }
 }

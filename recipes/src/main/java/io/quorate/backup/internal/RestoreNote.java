@@ -1,5 +1,7 @@
-package io.quorate.backup;
+package io.quorate.backup.internal;
 
+import io.quorate.backup.DamagedBackupException;
+import io.quorate.backup.TransferRefusedException;
 import io.quorate.spi.Generation;
 import java.io.IOException;
 import java.io.InputStream;

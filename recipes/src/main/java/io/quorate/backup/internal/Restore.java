@@ -1,4 +1,4 @@
-package io.quorate.backup;
+package io.quorate.backup.internal;
 
 import io.quorate.Bytes;
 import io.quorate.Commit;
@@ -7,6 +7,10 @@ import io.quorate.InvalidKeyException;
 import io.quorate.Key;
 import io.quorate.Op;
 import io.quorate.TooLargeException;
+import io.quorate.backup.BackupOptions;
+import io.quorate.backup.BackupSummary;
+import io.quorate.backup.Progress;
+import io.quorate.backup.TransferRefusedException;
 import io.quorate.spi.Export;
 import io.quorate.spi.Generation;
 import io.quorate.spi.Listing;
@@ -98,15 +102,16 @@ final class Restore {
 
     private void confirm(String kind, long count, String loss) {
         if (count > 0 && confirmed.add(kind)) {
-            options.confirm(count + loss);
+            Backups.confirm(options, count + loss);
         }
     }
 
     private boolean fits(Entry entry) {
         try {
             Key location = target.session.location();
-            Key unused =
-                    location.isRoot() ? location : location.resolve(entry.key().toString());
+            if (!location.isRoot()) {
+                location.resolve(entry.key().toString());
+            }
             target.session.capabilities().check(entry.key(), entry.value());
             return true;
         } catch (InvalidKeyException | TooLargeException e) {
@@ -141,8 +146,10 @@ final class Restore {
         for (Generation generation : survey.generations.values()) {
             String place = generation.location();
             if (generation.state() == Generation.State.MOVED && confirmed.add("moved to " + place)) {
-                options.confirm("a namespace of the target that has moved to " + place
-                        + " serves clients again. If that place still serves, a lock can have two holders");
+                Backups.confirm(
+                        options,
+                        "a namespace of the target that has moved to " + place
+                                + " serves clients again. If that place still serves, a lock can have two holders");
             }
         }
         if (entries > 0 && !isInterrupted) {
@@ -223,7 +230,7 @@ final class Restore {
                 restrict(separate, accessLists);
             }
         }
-        options.report(Progress.Step.RESTORING, done, expected.entries());
+        options.progress().accept(new Progress(Progress.Step.RESTORING, done, expected.entries()));
         return done;
     }
 
@@ -260,7 +267,7 @@ final class Restore {
 
     private void count(Progress.Step step, long total) {
         if (++done % REPORT_INTERVAL == 0) {
-            options.report(step, done, total);
+            options.progress().accept(new Progress(step, done, total));
         }
     }
 

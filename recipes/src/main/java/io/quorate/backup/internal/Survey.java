@@ -1,7 +1,9 @@
-package io.quorate.backup;
+package io.quorate.backup.internal;
 
 import io.quorate.Entry;
 import io.quorate.Key;
+import io.quorate.backup.BackupOptions;
+import io.quorate.backup.Progress;
 import io.quorate.spi.Export;
 import io.quorate.spi.Generation;
 import io.quorate.spi.TicketName;
@@ -56,7 +58,7 @@ final class Survey {
             }
             survey.omitted += page.omitted();
             survey.count += page.items().size();
-            options.report(Progress.Step.READING, survey.count, 0);
+            options.progress().accept(new Progress(Progress.Step.READING, survey.count, 0));
         });
         return survey;
     }

@@ -1,4 +1,4 @@
-package io.quorate.queue;
+package io.quorate.queue.internal;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -29,7 +29,7 @@ import java.util.regex.Pattern;
  * @param consumer the name of the ticket of the client that has taken it
  * @param payload the payload; empty if it is so large that it has an entry of its own
  */
-record StoredTask(
+public record StoredTask(
         Key queue,
         String id,
         int version,
@@ -44,11 +44,11 @@ record StoredTask(
         Optional<Bytes> payload) {
 
     /** The order in which consumers take tasks. */
-    static final Comparator<StoredTask> OLDEST_FIRST =
+    public static final Comparator<StoredTask> OLDEST_FIRST =
             Comparator.comparingLong(StoredTask::order).thenComparing(StoredTask::id);
 
     /** The highest limit of deliveries that a task can have. */
-    static final int MAX_DELIVERIES = 1_000;
+    public static final int MAX_DELIVERIES = 1_000;
 
     private static final Pattern NAME = Pattern.compile("~([0-9a-f]+-[0-9]+)\\.([0-9]{1,9})");
 
@@ -59,7 +59,7 @@ record StoredTask(
     private static final String NO_CONSUMER = "-";
 
     /** Reads an entry; empty if it is no task, or one of a release that this one does not know. */
-    static Optional<StoredTask> read(Entry entry) {
+    public static Optional<StoredTask> read(Entry entry) {
         Matcher name = NAME.matcher(entry.key().name());
         if (!name.matches()) {
             return Optional.empty();
@@ -90,13 +90,21 @@ record StoredTask(
                 Optional.of(payload).filter(here -> heading.group(6).equals("here"))));
     }
 
+    /**
+     * Returns the value of a task for a backup: it contains the task's place in the order, which otherwise follows from
+     * the revision of its entry. Empty for any other entry.
+     */
+    public static Optional<Bytes> portableValue(Entry entry) {
+        return read(entry).map(StoredTask::value);
+    }
+
     /** Returns the key of this version, which no other version and no other task ever has. */
-    Key key() {
+    public Key key() {
         return queue.child("~" + id + "." + version);
     }
 
     /** Returns the value of the entry. */
-    Bytes value() {
+    public Bytes value() {
         byte[] heading = String.join(
                         " ",
                         "quorate task 2",
@@ -123,7 +131,8 @@ record StoredTask(
      * @param newReleased how many of these deliveries ended without a failure
      * @param newConsumer the name of the ticket of the client that takes it, if one does
      */
-    StoredTask next(Key newQueue, int newDeliveries, int newReleased, Duration newDelay, Optional<String> newConsumer) {
+    public StoredTask next(
+            Key newQueue, int newDeliveries, int newReleased, Duration newDelay, Optional<String> newConsumer) {
         return new StoredTask(
                 newQueue,
                 id,
@@ -140,12 +149,12 @@ record StoredTask(
     }
 
     /** Returns how many deliveries have failed, unless the present consumer finishes or releases the task. */
-    int failures() {
+    public int failures() {
         return deliveries - released;
     }
 
     /** Returns whether the task is set aside unless its present consumer finishes or releases it. */
-    boolean isExhausted() {
+    public boolean isExhausted() {
         return failures() >= maxDeliveries;
     }
 }

@@ -1,9 +1,13 @@
-package io.quorate.backup;
+package io.quorate.backup.internal;
 
 import io.quorate.Bytes;
 import io.quorate.Commit;
 import io.quorate.Op;
 import io.quorate.QuorateException;
+import io.quorate.backup.BackupOptions;
+import io.quorate.backup.BackupSummary;
+import io.quorate.backup.RestoreResult;
+import io.quorate.backup.TransferRefusedException;
 import io.quorate.spi.Generation;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -54,7 +58,8 @@ final class Move {
             restore.check(file);
         }
         restore.checkTarget();
-        String id = "move-" + source.session.id() + "-" + options.now().toEpochMilli();
+        String id =
+                "move-" + source.session.id() + "-" + options.clock().instant().toEpochMilli();
         Generation moving = before.in(Generation.State.MOVING, id, location);
         long revision =
                 source.change(Commit.builder().op(marker.changeTo(moving)).build());

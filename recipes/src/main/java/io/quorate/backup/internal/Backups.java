@@ -1,8 +1,14 @@
-package io.quorate.backup;
+package io.quorate.backup.internal;
 
 import io.quorate.Bytes;
 import io.quorate.Entry;
 import io.quorate.Key;
+import io.quorate.backup.BackupOptions;
+import io.quorate.backup.BackupSummary;
+import io.quorate.backup.DamagedBackupException;
+import io.quorate.backup.Progress;
+import io.quorate.backup.RestoreResult;
+import io.quorate.backup.TransferRefusedException;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.Backend;
 import io.quorate.spi.Backends;
@@ -96,7 +102,7 @@ public final class Backups {
             throw new TransferRefusedException(file + " cannot be a backup; name a file in a directory that exists");
         }
         if (Files.exists(file)) {
-            options.confirm("the present content of " + file + " is lost");
+            confirm(options, "the present content of " + file + " is lost");
         }
         try (OpenNamespace source = open(backend)) {
             return PrivateFiles.replace(file, channel -> {
@@ -138,7 +144,7 @@ public final class Backups {
         Survey found = restore.checkTarget();
 
         long begun = target.nanos();
-        Instant now = options.now();
+        Instant now = options.clock().instant();
         long floor = Math.max(options.tokensAbove(), Math.max(floorAt(now, origin), note.floorAt(now)));
         Restore.Claim claim = restore.claim(found, floor, content.summary().id());
         long entries = restore.load(claim, file, content.summary());
@@ -171,8 +177,11 @@ public final class Backups {
         for (Duration left = time.minusNanos(target.nanos() - begun);
                 left.compareTo(Duration.ZERO) > 0;
                 left = time.minusNanos(target.nanos() - begun)) {
-            options.report(
-                    Progress.Step.WAITING_FOR_OLD_SESSIONS, time.minus(left).toSeconds(), time.toSeconds());
+            options.progress()
+                    .accept(new Progress(
+                            Progress.Step.WAITING_FOR_OLD_SESSIONS,
+                            time.minus(left).toSeconds(),
+                            time.toSeconds()));
             target.pause(Collections.min(List.of(left, REPORT_INTERVAL)));
         }
     }
@@ -206,6 +215,13 @@ public final class Backups {
     public boolean cancelMove() throws InterruptedException {
         try (OpenNamespace source = open(backend)) {
             return Move.cancel(source);
+        }
+    }
+
+    /** Asks for a loss, and refuses the operation unless the caller accepts it. */
+    static void confirm(BackupOptions options, String loss) {
+        if (!options.confirmation().test(loss)) {
+            throw new TransferRefusedException("nothing was changed, because this was not confirmed: " + loss);
         }
     }
 

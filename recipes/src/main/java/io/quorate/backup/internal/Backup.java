@@ -1,9 +1,12 @@
-package io.quorate.backup;
+package io.quorate.backup.internal;
 
 import io.quorate.BackendUnavailableException;
 import io.quorate.Bytes;
 import io.quorate.Entry;
 import io.quorate.Key;
+import io.quorate.backup.BackupOptions;
+import io.quorate.backup.Progress;
+import io.quorate.backup.TransferRefusedException;
 import io.quorate.spi.Export;
 import io.quorate.spi.Generation;
 import io.quorate.spi.TicketName;
@@ -56,7 +59,7 @@ final class Backup {
     }
 
     private Survey write(BackupFile file, Spool spool) throws IOException, InterruptedException {
-        Instant takenAt = options.now();
+        Instant takenAt = options.clock().instant();
         // The read also lets a lagging server catch up.
         Generation generation = source.marker().generation().below(source.outer());
         if (generation.state() == Generation.State.RESTORING) {
@@ -97,7 +100,7 @@ final class Backup {
                 write(current.get(), survey, writer);
             }
             if (i % REPORT_INTERVAL == 0) {
-                options.report(Progress.Step.SAVING, i, spool.count());
+                options.progress().accept(new Progress(Progress.Step.SAVING, i, spool.count()));
             }
         }
         return omitted;

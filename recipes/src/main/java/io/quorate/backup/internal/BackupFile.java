@@ -1,6 +1,8 @@
-package io.quorate.backup;
+package io.quorate.backup.internal;
 
 import io.quorate.Key;
+import io.quorate.backup.BackupSummary;
+import io.quorate.backup.DamagedBackupException;
 import io.quorate.spi.Export;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;

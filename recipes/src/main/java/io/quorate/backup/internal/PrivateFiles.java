@@ -1,4 +1,4 @@
-package io.quorate.backup;
+package io.quorate.backup.internal;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -1,4 +1,4 @@
-package io.quorate.backup;
+package io.quorate.backup.internal;
 
 import io.quorate.Bytes;
 import io.quorate.Entry;

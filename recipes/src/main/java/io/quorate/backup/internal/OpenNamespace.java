@@ -1,4 +1,4 @@
-package io.quorate.backup;
+package io.quorate.backup.internal;
 
 import io.quorate.Commit;
 import io.quorate.CommitFailedException;
@@ -6,6 +6,9 @@ import io.quorate.Entry;
 import io.quorate.Key;
 import io.quorate.Op;
 import io.quorate.TimeoutExceededException;
+import io.quorate.backup.BackupOptions;
+import io.quorate.backup.Progress;
+import io.quorate.backup.TransferRefusedException;
 import io.quorate.recipe.GenerationWatch;
 import io.quorate.recipe.RecipeContext;
 import io.quorate.spi.Backend;
@@ -61,7 +64,7 @@ final class OpenNamespace implements AutoCloseable {
 
     static OpenNamespace open(RecipeContext context, Backend backend, SessionOptions options)
             throws InterruptedException {
-        context.ensureOpen();
+        context.ensureNotClosing();
         Session session = await(context, "opening a session", () -> backend.open(options));
         OpenNamespace namespace = new OpenNamespace(context, backend, session);
         try {
@@ -79,7 +82,7 @@ final class OpenNamespace implements AutoCloseable {
     }
 
     <T> T await(String what, Supplier<CompletableFuture<T>> operation) throws InterruptedException {
-        context.ensureOpen();
+        context.ensureNotClosing();
         return await(context, what, operation);
     }
 
@@ -213,7 +216,7 @@ final class OpenNamespace implements AutoCloseable {
                     throw new TransferRefusedException("a client still has the ticket " + ticket + " after "
                             + limit.toSeconds() + " s; stop that client, and run this again");
                 }
-                options.report(Progress.Step.WAITING_FOR_HOLDERS, done, tickets.size());
+                options.progress().accept(new Progress(Progress.Step.WAITING_FOR_HOLDERS, done, tickets.size()));
                 pause(POLL_INTERVAL);
             }
         }

@@ -1,0 +1,5 @@
+/** The stored format that backups share with task queues. Not exported. */
+@NullMarked
+package io.quorate.queue.internal;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,31 @@
+package io.quorate;
+
+import io.quorate.api.testing.ApiContract;
+import io.quorate.recipe.RecipeHandle;
+import io.quorate.recipe.RecipeHost;
+import io.quorate.recipe.RecipeState;
+import io.quorate.spi.Backend;
+import io.quorate.spi.BackendView;
+import io.quorate.spi.Backends;
+import io.quorate.spi.OpenSession;
+import io.quorate.spi.SessionEvent;
+import io.quorate.spi.SessionState;
+import java.util.Set;
+
+final class ApiTest extends ApiContract {
+
+    /** Applications use these types of the authors' packages. */
+    @Override
+    protected Set<Class<?>> stableExceptions() {
+        return Set.of(
+                Backend.class,
+                Backends.class,
+                BackendView.class,
+                OpenSession.class,
+                SessionEvent.class,
+                SessionState.class,
+                RecipeHost.class,
+                RecipeHandle.class,
+                RecipeState.class);
+    }
+}
