@@ -29,7 +29,7 @@ public final class LogTool {
         CHECK,
         /** Prints the epochs, snapshots and records, up to the first damage. */
         DUMP,
-        /** Saves the provable part of the files under a new incarnation. */
+        /** Saves the provable part of the files under a new incarnation. Leaves intact files alone. */
         SALVAGE
     }
 
@@ -126,7 +126,12 @@ public final class LogTool {
         if (results.size() == 1) {
             say("OK: no member has used this directory yet");
         }
-        return results.contains(Outcome.DAMAGED) ? Outcome.DAMAGED : Collections.max(results);
+        Outcome worst = results.contains(Outcome.DAMAGED) ? Outcome.DAMAGED : Collections.max(results);
+        if (worst != Outcome.OK) {
+            // The last member's line may say OK.
+            say(worst + ": not all of " + directory + " is intact; see above");
+        }
+        return worst;
     }
 
     private Outcome lookAtMember(Verb verb, Path directory, boolean started) throws IOException {
@@ -162,7 +167,7 @@ public final class LogTool {
     }
 
     private Outcome check(Examination found) throws IOException {
-        if (found.names.contains(Names.MOVING_ASIDE) || found.names.contains(Names.MOVING_IN)) {
+        if (isBeingReplaced(found)) {
             say("a quarantine or salvage was interrupted; the next start of the member, or salvage, completes it");
             return Outcome.OK;
         }
@@ -186,6 +191,10 @@ public final class LogTool {
         }
         say("OK");
         return Outcome.OK;
+    }
+
+    private static boolean isBeingReplaced(Examination found) {
+        return found.names.contains(Names.MOVING_ASIDE) || found.names.contains(Names.MOVING_IN);
     }
 
     private void printTail(Examination found) {
@@ -271,12 +280,36 @@ public final class LogTool {
         }
     }
 
+    /** Reads what {@link #check} reads, and prints nothing. */
+    private static boolean isIntact(Disk disk) throws IOException {
+        try (Examination found = new Examination(disk, LIMITS, true)) {
+            if (isBeingReplaced(found)) {
+                return false;
+            }
+            found.checkNotInvalidated();
+            found.readMeta(ZabConfig.NEWEST_FORMAT);
+            if (!found.isEmpty()) {
+                found.readHistory();
+            }
+            return true;
+        } catch (CorruptStorageException e) {
+            return false;
+        }
+    }
+
     private Outcome salvage(Disk disk) throws IOException {
+        // A salvaged member loses its vote, and an ensemble does not start if a majority has lost it.
+        if (isIntact(disk)) {
+            say("OK: the member can start with these files, so nothing was changed");
+            return Outcome.OK;
+        }
         Salvage.Kept kept = new Salvage(disk, LIMITS).run(newIncarnation);
         SnapshotInfo snapshot = kept.snapshot();
-        say("kept " + (snapshot == null ? "no snapshot" : "the snapshot at record " + snapshot.lastIndex())
-                + " and " + (kept.end().index() - kept.firstIndex() + 1) + " records after it, up to record "
-                + kept.end().index() + "; incarnation "
+        long records = kept.end().index() - kept.firstIndex() + 1;
+        String what = snapshot == null
+                ? records + " records"
+                : "the snapshot at record " + snapshot.lastIndex() + " and " + records + " records after it";
+        say("kept " + what + ", up to record " + kept.end().index() + "; incarnation "
                 + kept.identity().incarnation());
         say("All records after record " + kept.end().index()
                 + " are lost. The old files stay under names that begin with " + Names.ASIDE);

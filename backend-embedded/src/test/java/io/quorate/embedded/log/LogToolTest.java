@@ -72,6 +72,16 @@ class LogToolTest {
     }
 
     @Test
+    void salvageOfAnIntactDirectoryLeavesTheMemberItsVote() throws IOException {
+        assertThat(run(Verb.SALVAGE, directory)).isEqualTo(Outcome.OK);
+
+        assertThat(output()).contains("nothing was changed");
+        MemberStorage member = open();
+        assertThat(member.meta().votingStatus()).isEqualTo(VotingStatus.VOTER);
+        member.close();
+    }
+
+    @Test
     void damageIsLocatedAndTheRecordsBeforeItAreSalvaged() throws IOException {
         damage(Names.segment(1), 700 + LogRecordCodec.sizeOf(200));
         assertThat(run(Verb.CHECK, directory)).isEqualTo(Outcome.DAMAGED);

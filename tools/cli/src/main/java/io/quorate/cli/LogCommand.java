@@ -6,6 +6,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -51,6 +52,9 @@ final class LogCommand implements Runnable {
     }
 
     private int perform(Verb verb, Path directory) {
+        if (spec.root().findOption("--json").<Boolean>getValue()) {
+            throw new ParameterException(spec.commandLine(), "quorate log prints only text; leave out --json");
+        }
         PrintWriter out = spec.commandLine().getOut();
         PrintWriter err = spec.commandLine().getErr();
         LogTool tool = new LogTool(out::println, line -> err.println("quorate: " + line), System::currentTimeMillis);

@@ -46,6 +46,8 @@ final class LogCommandTest {
         assertThat(output).contains("check", "dump", "salvage", "Exit status");
         assertThat(run("check", parent.resolve("absent").toString())).isEqualTo(QuorateCommand.FAILED);
         assertThat(output).contains("absent does not exist");
+        assertThat(run("check", parent.toString(), "--json")).isEqualTo(QuorateCommand.FAILED);
+        assertThat(output).contains("leave out --json");
     }
 
     @Test
@@ -85,6 +87,8 @@ final class LogCommandTest {
         assertThat(output).contains("opened this session", "created /kept").doesNotContain(MARK);
         flipInMark(member.resolve("seg-0000000000000001"));
         assertThat(run("check", member.toString())).as(output).isEqualTo(1);
+        assertThat(run("check", directory.toString())).as(output).isEqualTo(1);
+        assertThat(output.lines()).last().asString().startsWith("DAMAGED");
         assertThat(run("salvage", member.toString())).as(output).isZero();
 
         try (EmbeddedEnsemble ensemble = EmbeddedEnsemble.durable(directory, 1).start();

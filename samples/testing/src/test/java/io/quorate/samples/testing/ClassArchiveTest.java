@@ -2,7 +2,6 @@ package io.quorate.samples.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.support.Gate;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -18,7 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Makes a class archive by the commands of {@code docs/testing.md}, and runs a test class of this sample with it. */
-@Gate
 class ClassArchiveTest {
 
     private static final boolean HAS_AOT_CACHE = Runtime.version().feature() >= 25;
