@@ -1,16 +1,13 @@
 package io.quorate.embedded.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.quorate.embedded.EmbeddedEnsemble;
 import io.quorate.embedded.log.LogTool.Outcome;
 import io.quorate.embedded.log.LogTool.Verb;
-import io.quorate.support.Gate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -19,8 +16,6 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -168,18 +163,5 @@ class LogToolDirectoriesTest {
     void fileIsRefused() throws IOException {
         assertRefusedUnchanged(ensemble.resolve("ensemble"), "is not a directory");
         assertRefusedUnchanged(ensemble.resolve("member-1").resolve(Names.META_A), "is not a directory");
-    }
-
-    /** Left to the gate, because the superuser skips it, and Maven warns of each skipped test. */
-    @Test
-    @DisabledOnOs(OS.WINDOWS)
-    @Gate
-    void unreadableDirectoryIsRefused() throws IOException {
-        Path closed = Files.createDirectory(parent.resolve("closed"));
-        Files.setPosixFilePermissions(closed, PosixFilePermissions.fromString("---------"));
-        // The superuser reads everything.
-        assumeThat(Files.isReadable(closed)).isFalse();
-        assertThat(run(Verb.CHECK, closed)).isEqualTo(Outcome.UNAVAILABLE);
-        assertThat(output()).contains("may not read " + closed);
     }
 }

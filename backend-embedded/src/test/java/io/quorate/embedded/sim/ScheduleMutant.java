@@ -27,7 +27,7 @@ record ScheduleMutant(String name, Kind kind, List<Mutation> mutations, String f
 
     private static final String NO_FLAW = "NONE";
 
-    /** What a schedule runs. */
+    /** The part of the system that a schedule runs. */
     enum Kind {
         CORE,
         ENGINE,

@@ -29,7 +29,7 @@ import org.springframework.util.ReflectionUtils;
  *
  * <p>The search does not track values. It trusts a method that obtains another object of the bean's type, because that
  * may be the proxy. It does not read inner classes. It also reports a helper that only guarded methods call, which is
- * safe. Because it errs in both directions, it never ends the start.
+ * safe. Because it errs in both directions, it only warns.
  */
 final class SelfCalls extends ClassVisitor {
 

@@ -54,11 +54,12 @@ final class TestClasses {
         return Stream.of(misnamed, unbound, notNested, turnedOff).flatMap(messages -> messages);
     }
 
-    /** Returns a message for each test method that has run in none of these reports. */
+    /** Returns a message for each test method that has run in none of these reports, unless it needs root. */
     Stream<String> neverRun(List<Report> reports) {
         Map<String, Set<String>> typesByMethod = reports.stream()
                 .flatMap(report -> report.results().stream())
-                .filter(result -> result.outcome() != Report.Outcome.SKIPPED)
+                .filter(result -> result.outcome() != Report.Outcome.SKIPPED
+                        || result.reason().startsWith("only root"))
                 .collect(Collectors.groupingBy(
                         Report.Result::method, Collectors.mapping(Report.Result::type, Collectors.toSet())));
         return tests().filter(test -> typesByMethod.getOrDefault(test.getName(), Set.of()).stream()

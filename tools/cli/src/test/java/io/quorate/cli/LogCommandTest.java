@@ -14,8 +14,13 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code quorate log} on the files of a real member. The engine's {@code LogToolTest} covers the details. */
@@ -54,23 +59,36 @@ final class LogCommandTest {
     void directoryOfAnotherProcessIsRefused() throws Exception {
         try (EmbeddedEnsemble running = EmbeddedEnsemble.durable(parent, 1).start()) {
             assertThat(running.leader()).isPresent();
-            Process process = new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString(),
-                            "-XX:TieredStopAtLevel=1",
-                            "-cp",
-                            System.getProperty("java.class.path"),
-                            QuorateCommand.class.getName(),
-                            "log",
-                            "check",
-                            parent.resolve("member-1").toString())
-                    .redirectErrorStream(true)
-                    .start();
+            Process process = startCheck(parent.resolve("member-1"));
 
             assertThat(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                     .contains("is in use by process " + ProcessHandle.current().pid());
             assertThat(process.waitFor()).isEqualTo(QuorateCommand.FAILED);
         }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void unreadableDirectoryIsRefused() throws Exception {
+        Path closed = Files.createDirectory(parent.resolve("closed"));
+        Files.setPosixFilePermissions(closed, Set.of());
+
+        // Root reads everything, unless it gives up these capabilities.
+        Process process = Files.isReadable(closed)
+                ? startCheck(closed, "setpriv", "--bounding-set=-dac_override,-dac_read_search")
+                : startCheck(closed);
+
+        assertThat(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                .contains("may not read " + closed);
+        assertThat(process.waitFor()).isEqualTo(QuorateCommand.FAILED);
+    }
+
+    private static Process startCheck(Path directory, String... launcher) throws IOException {
+        List<String> command = new ArrayList<>(List.of(launcher));
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(List.of("-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path")));
+        command.addAll(List.of(QuorateCommand.class.getName(), "log", "check", directory.toString()));
+        return new ProcessBuilder(command).redirectErrorStream(true).start();
     }
 
     @Test

@@ -18,15 +18,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.curator.test.TestingServer;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Writes the data of a release for {@link ReleaseDataTest}. A maintainer runs it once for each release, as
  * docs/compatibility.md describes. It copies each store while the instance runs, so that its session is in the copy.
  */
-@EnabledIfSystemProperty(named = "quorate.release", matches = ".+")
 final class ReleaseWriter {
 
     /** Without this, the schema would take the rows for a restored dump, and wait until the session has expired. */
@@ -36,12 +32,18 @@ final class ReleaseWriter {
                 epoch_xid = pg_current_xact_id()::text::bigint;
             """;
 
-    @TempDir
-    private Path scratch = Path.of("set by JUnit");
+    private static final Path MODULE = Path.of("tools/cli").toAbsolutePath();
 
-    @Test
-    void write() throws Exception {
-        Path release = ReleaseFiles.ROOT.resolve(System.getProperty("quorate.release"));
+    private final Path scratch = Files.createTempDirectory(MODULE.resolve("target"), "release");
+
+    private ReleaseWriter() throws IOException {}
+
+    /** Takes the version of the release. Runs in the directory of the project. */
+    public static void main(String[] args) throws Exception {
+        new ReleaseWriter().write(MODULE.resolve(ReleaseFiles.ROOT).resolve(args[0]));
+    }
+
+    private void write(Path release) throws Exception {
         assertThat(release)
                 .as("the data of a release never changes; delete it only if it is not published")
                 .doesNotExist();
