@@ -12,6 +12,7 @@ import io.quorate.Quorate;
 import io.quorate.backup.BackupOptions;
 import io.quorate.lease.LockLease;
 import io.quorate.spi.Backend;
+import io.quorate.support.Gate;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** New clusters from the directories of stopped members. */
 @Timeout(180)
+@Gate
 final class ClusterRecoveryTest {
 
     @TempDir

@@ -14,6 +14,7 @@ import io.quorate.spi.BackendView;
 import io.quorate.spi.Read;
 import io.quorate.spi.Session;
 import io.quorate.spi.SessionOptions;
+import io.quorate.support.Gate;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The members of an ensemble change while clients use it. */
+@Gate
 class MemberChangesTest {
 
     private static final Key KEY = Key.of("/kept");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.support.Gate;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A member closes the connections on which the other end is silent, and no others. */
 @Timeout(120)
+@Gate
 class SilenceTest {
 
     private static final Duration SHORT = Duration.ofMillis(300);

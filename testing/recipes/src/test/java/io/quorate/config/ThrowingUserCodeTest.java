@@ -8,6 +8,7 @@ import io.quorate.spi.EventLoop;
 import io.quorate.spi.Ticker;
 import io.quorate.spi.testing.ModelFixture;
 import io.quorate.spi.testing.VirtualEventLoop;
+import io.quorate.support.Gate;
 import io.quorate.testing.ThrowingOnce;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each kind of user code throws once, at a random moment. The next correct event must arrive all the same. */
+@Gate
 final class ThrowingUserCodeTest {
 
     private static final int SEEDS = 25;

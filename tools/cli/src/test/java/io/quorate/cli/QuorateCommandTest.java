@@ -20,6 +20,7 @@ import io.quorate.lease.Contender;
 import io.quorate.lease.LockLease;
 import io.quorate.shard.ShardMap;
 import io.quorate.shard.ShardOwner;
+import io.quorate.support.Gate;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
@@ -46,6 +47,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Runs the subcommands in this process, on a quorum that a client shares. */
+@Gate
 final class QuorateCommandTest {
 
     /** Far more than it takes, because other builds may keep the processors busy. */

@@ -8,6 +8,7 @@ import io.quorate.Quorate;
 import io.quorate.breaker.CircuitBreaker;
 import io.quorate.config.ConfigPublisher;
 import io.quorate.config.ConfigUpdate;
+import io.quorate.support.Gate;
 import java.time.Duration;
 import org.apache.curator.test.TestingServer;
 import org.junit.jupiter.api.Test;
@@ -19,6 +20,7 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.web.client.RestClient;
 
 /** Runs two instances with real web servers in this process. The full tier repeats it on the oldest Spring Boot. */
+@Gate
 final class SpringCloudTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);

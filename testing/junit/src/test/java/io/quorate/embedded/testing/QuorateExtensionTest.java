@@ -12,6 +12,7 @@ import io.quorate.embedded.MemberStatus;
 import io.quorate.lease.LockLease;
 import io.quorate.spi.SessionState;
 import io.quorate.spi.Watch;
+import io.quorate.support.Gate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -35,6 +36,7 @@ import org.junit.platform.testkit.engine.Events;
 
 /** Runs test classes with the extension, and checks what their authors see. */
 @Execution(ExecutionMode.CONCURRENT)
+@Gate
 class QuorateExtensionTest {
 
     private static final Key KEY = Key.of("/some/key");

@@ -14,6 +14,7 @@ import io.quorate.job.ScheduledJob;
 import io.quorate.leader.LeaderLatch;
 import io.quorate.leader.Leadership;
 import io.quorate.spring.ConfigWatchers;
+import io.quorate.support.Gate;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -28,6 +29,7 @@ import org.springframework.context.annotation.Bean;
 @SpringBootTest(classes = ResetBetweenTestsTest.Shop.class, webEnvironment = SpringBootTest.WebEnvironment.NONE)
 @AutoConfigureQuorate
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Gate
 final class ResetBetweenTestsTest {
 
     record Prices(@DefaultValue("0") int discount) {}
