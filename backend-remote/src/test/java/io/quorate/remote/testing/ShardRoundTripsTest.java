@@ -47,14 +47,22 @@ class ShardRoundTripsTest {
                     ofNew.writes(),
                     ofOld.requests(),
                     ofOld.writes());
-            // The new member joins, and stands for each shard. The old one releases each. One of the two plans the
-            // moves, a
-            // tenth at a time: usually the old one, and on a busy machine sometimes the new one.
-            assertThat(ofNew.writes()).isGreaterThan(MOVED);
-            assertThat(ofOld.writes()).isGreaterThanOrEqualTo(MOVED);
-            assertThat(ofNew.writes() + ofOld.writes()).isLessThanOrEqualTo(2 * MOVED + 13);
+            // The new member stands for each shard, and the old one releases each.
+            assertThat(writesOfShards(ofNew)).isEqualTo(MOVED);
+            assertThat(writesOfShards(ofOld)).isEqualTo(MOVED);
+            // Each also writes its own entry. The old member plans the moves, a tenth at a time. If it is 200 ms late,
+            // as on a busy machine, the new one writes the same plan, and one of the two writes fails.
+            assertThat(ofOld.writes()).isLessThanOrEqualTo(MOVED + 13);
+            assertThat(ofNew.writes()).isLessThanOrEqualTo(MOVED + 13);
             assertThat(ofNew.requests() + ofOld.requests()).isLessThan(10 * MOVED);
         }
+    }
+
+    private static long writesOfShards(Counts counts) {
+        return counts.requestFrames().stream()
+                .filter(frame ->
+                        frame.op().isWrite() && frame.paths().stream().anyMatch(path -> path.contains("/owners/")))
+                .count();
     }
 
     private static ShardOwner owner(Quorate client) {
